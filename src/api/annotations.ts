@@ -44,6 +44,21 @@ export const isPending = (annotations: Labels): boolean => annotations[CHANGE] =
 export const isDeliberate = (now: Labels, before: Labels = {}): boolean =>
   now[CHANGE] !== before[CHANGE] || isPending(now)
 
+/** On a pool, with the value `always`: its edits may take addresses from Services without a confirmation. */
+export const ALLOW_SERVICE_LOSS = `${OWN_PREFIX}allow-service-loss`
+
+export const alwaysAllowsLoss = (annotations: Labels = {}): boolean =>
+  annotations[ALLOW_SERVICE_LOSS] === 'always'
+
+/**
+ * Whether a write of a pool may take addresses from Services. Stricter than `isDeliberate`: `kubectl replace` removes an old
+ * value by accident, and users forget `pending`. So that value counts only for the write that ends it, such as a rollback.
+ */
+export function confirmsLoss(now: Labels, before: Labels): boolean {
+  if (alwaysAllowsLoss(now)) return true
+  return now[CHANGE] !== before[CHANGE] && (CHANGE in now || isPending(before))
+}
+
 /** On a Node. Its value names one rollout, so a label that stays opens the gate for no later one. */
 export const ALLOW_ROLLOUT_LABEL = `${OWN_PREFIX}allow-rollout`
 

@@ -1,5 +1,5 @@
-// Adds warnings about lost addresses, routes and answers to a write that the webhook allows. It reads the facts that the
-// controller does not watch. A prediction that is late or fails never changes the verdict.
+// Judges a valid write by what it takes from Services. The verdict needs only objects in memory, unless the write chooses another
+// network. The warnings need facts that the controller does not watch, so they wait for their turn, and may be missing.
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ALLOW_SHARED_IP, SERVICE_NAME_LABEL, userAnnotation } from '../api/annotations.ts'
 import { type EndpointSlice, endpointSliceSchema } from '../api/core.ts'
@@ -15,8 +15,17 @@ import {
   type WorldChange,
 } from '../reconciler/prediction/effects.ts'
 import { nodeFactsIn } from '../report/verdict/node-facts.ts'
-import { changeOfWorld, warningsOnLosses } from '../webhook/losses.ts'
-import { type AdmissionContext, objectsAfter } from '../webhook/review.ts'
+import { poolsThatMayMove, withComingNetworks } from '../webhook/coming-networks.ts'
+import { changeOfWorld, objectionTo, warningsOnLosses } from '../webhook/losses.ts'
+import {
+  type AdmissionContext,
+  type AdmissionReview,
+  type ValidWrite,
+  validWriteIn,
+  withRejection,
+  withWarnings,
+} from '../webhook/review.ts'
+import { networkReportsIn } from './network-reports.ts'
 import { listSpeakerReports } from './speaker-reports.ts'
 
 export interface LossReviewOptions {
@@ -45,41 +54,54 @@ export class LossReview {
     this.#options = options
   }
 
-  /** `body` is an AdmissionReview whose write is allowed. `ageMs` returns the time since it arrived. */
-  async warningsOn(
-    body: unknown,
+  /** `allowed` is the answer of the rules to the request `body`. `ageMs` returns the time since that arrived. */
+  async review(
+    allowed: AdmissionReview,
+    { body, ageMs }: { readonly body: unknown; readonly ageMs: () => number },
     context: AdmissionContext,
-    ageMs: () => number,
-  ): Promise<string[]> {
+  ): Promise<AdmissionReview> {
     try {
-      const objects = objectsAfter(body, context.objects)
-      const change = objects && changeOfWorld(context, objects)
-      if (!change) return []
-      return (
-        (await this.#inTurn(change, ageMs)) ?? unchecked('the webhook or the API server is busy')
-      )
+      const write = validWriteIn(body, context.objects)
+      const written = write && changeOfWorld(context, write)
+      if (!written) return allowed
+      const change = await this.#withNetworks(written)
+      const objection = write.mustKeepAddresses && objectionTo(change, write)
+      if (objection) return withRejection(allowed, objection)
+      const warnings = await this.#inTurn(() => this.#predict(change, write, ageMs))
+      return withWarnings(allowed, warnings ?? unchecked('the webhook or the API server is busy'))
     } catch (error) {
       this.#options.log.error({ op: 'webhook', error }, 'cannot predict the effects of a write')
-      return unchecked('of an error that the log of the controller names')
+      return withWarnings(allowed, unchecked('of an error that the log of the controller names'))
     }
   }
 
-  async #inTurn(change: WorldChange, ageMs: () => number): Promise<string[] | undefined> {
+  /** Without the speakers' reports, each pool stays in its network, as it does in the controller. */
+  async #withNetworks(change: WorldChange): Promise<WorldChange> {
+    if (poolsThatMayMove(change).length === 0) return change
+    const reports = await this.#readReports(change, AbortSignal.timeout(READ_WITHIN_MS))
+    return withComingNetworks(change, networkReportsIn(reports?.states))
+  }
+
+  async #inTurn(predict: () => Promise<string[] | undefined>): Promise<string[] | undefined> {
     if (this.#queued >= QUEUE_MAX) return undefined
     this.#queued++
-    const warnings = this.#queue.then(() => this.#predict(change, ageMs))
+    const warnings = this.#queue.then(predict)
     this.#queue = Promise.allSettled([warnings]).then(() => this.#queued--)
     return await warnings
   }
 
   /** Undefined if the time runs out. */
-  async #predict(change: WorldChange, ageMs: () => number): Promise<string[] | undefined> {
+  async #predict(
+    change: WorldChange,
+    write: ValidWrite,
+    ageMs: () => number,
+  ): Promise<string[] | undefined> {
     const readMs = Math.floor(READ_WITHIN_MS - ageMs())
     if (readMs <= 0) return undefined
     const signal = AbortSignal.timeout(readMs)
     const facts = await this.#readFacts(change, signal)
     const lacksFacts = signal.aborted
-    const steps = warningsOnLosses(change, facts)
+    const steps = warningsOnLosses(change, facts, write)
     while (ageMs() < ANSWER_WITHIN_MS) {
       const { done, value } = steps.next()
       if (done) return lacksFacts && value.length === 0 ? undefined : value
@@ -89,17 +111,23 @@ export class LossReview {
     return undefined
   }
 
+  #goOnWithout(error: unknown): undefined {
+    this.#options.log.warn({ op: 'webhook', error }, 'a warning about lost Services may be missing')
+  }
+
+  #readReports({ before: { namespace } }: WorldChange, signal: AbortSignal) {
+    const reading = listSpeakerReports({ client: this.#options.client, namespace, signal })
+    return reading.catch((error: unknown) => this.#goOnWithout(error))
+  }
+
   async #readFacts(change: WorldChange, signal: AbortSignal): Promise<ClusterFacts> {
-    const world = change.before
-    const { client, log } = this.#options
-    const goOnWithout = (error: unknown): undefined => {
-      log.warn({ op: 'webhook', error }, 'a warning about lost Services may be missing')
-    }
     const [reports, slices] = await Promise.all([
-      listSpeakerReports({ client, namespace: world.namespace, signal }).catch(goOnWithout),
-      listLocalSlices(client, change, signal).catch(goOnWithout),
+      this.#readReports(change, signal),
+      listLocalSlices(this.#options.client, change, signal).catch((error: unknown) =>
+        this.#goOnWithout(error),
+      ),
     ])
-    const ofNodes = reports ? nodeFactsIn(reports, world) : NO_CLUSTER_FACTS
+    const ofNodes = reports ? nodeFactsIn(reports, change.before) : NO_CLUSTER_FACTS
     return { ...ofNodes, slicesOf: (service) => slices?.get(service) }
   }
 }

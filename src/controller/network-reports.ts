@@ -29,6 +29,9 @@ const NodeReport = z
 
 const reportIn = (state: unknown) => NodeReport.safeParse(state).data
 
+export const networkReportsIn = (states: readonly unknown[] = []): NetworkReports =>
+  new Map(states.map(reportIn).filter((report) => report !== undefined))
+
 export class NetworkWatch implements Disposable {
   readonly #options: NetworkWatchOptions
   #stop: AbortController | undefined
@@ -59,8 +62,7 @@ export class NetworkWatch implements Disposable {
       return undefined
     }
     const read = async () => {
-      const states = readReports(objects, 'ConfigurationState', 'node:')
-      take(new Map(states.map(reportIn).filter((report) => report !== undefined)))
+      take(networkReportsIn(readReports(objects, 'ConfigurationState', 'node:')))
     }
     const timer = setInterval(() => read().catch(fail), FOLDER_EVERY_MS).unref()
     signal.addEventListener('abort', () => clearInterval(timer))

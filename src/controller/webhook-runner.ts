@@ -8,7 +8,7 @@ import { Loop } from '../tasks/loop.ts'
 import type { ServingCertificate } from '../webhook/certs.ts'
 import { convert } from '../webhook/convert.ts'
 import { GrammarReview } from '../webhook/grammar-review.ts'
-import { type AdmissionContext, withWarnings } from '../webhook/review.ts'
+import type { AdmissionContext } from '../webhook/review.ts'
 import { openWebhook, type Webhook } from '../webhook/server.ts'
 import type { TlsSettings } from '../webhook/tls-settings.ts'
 import { LossReview } from './loss-review.ts'
@@ -155,7 +155,7 @@ export class WebhookRunner implements AsyncDisposable {
           const context = admissionContext()
           const review = await grammar.review(body, context)
           if ('rejected' in review || !review.response.allowed) return review
-          return withWarnings(review, await losses.warningsOn(body, context, ageMs))
+          return await losses.review(review, { body, ageMs }, context)
         },
         convert,
         onError: (error) =>

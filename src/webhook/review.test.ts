@@ -28,8 +28,8 @@ import { changeOfWorld, warningsOnLosses } from './losses.ts'
 import {
   type AdmissionContext,
   type AdmissionResponse,
-  objectsAfter,
   reviewWrite,
+  validWriteIn,
 } from './review.ts'
 
 type Fields = Record<string, unknown>
@@ -69,6 +69,7 @@ const create = (kind: KindName, spec: Fields, ...beside: Given[]) =>
 const update = (kind: KindName, name: string, spec: Fields, ...beside: Given[]) =>
   answerTo(asked('UPDATE', written(kind, name, spec)), contextOf(...beside))
 
+const READER = { knowsStoredObject: true }
 const ALLOWED = { uid: 'review-1', allowed: true }
 
 function assertDenied(answer: AdmissionResponse, message: RegExp, code = 403) {
@@ -553,7 +554,7 @@ test('both writes that move a range to another pool say what to do', () => {
   assert.match(early.warnings?.join() ?? '', /remove them from their present pool first/)
 })
 
-test('an edit or a deletion of a pool is allowed, with a warning that names the Services which would lose an address', () => {
+test('a confirmed edit or a deletion of a pool has a warning that names the Services which would lose an address', () => {
   const annotations = { 'metallb.io/ip-allocated-from-pool': 'web' }
   const users = [1, 2, 3, 4, 5, 6, 200].map((at) =>
     service(`s${at}`, {}, { ips: [`192.0.2.${at}`], annotations }),
@@ -563,8 +564,8 @@ test('an edit or a deletion of a pool is allowed, with a warning that names the 
   const answer = (operation: Operation, name: string, spec: Fields = {}) => {
     const request = asked(operation, written('IPAddressPool', name, spec))
     const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
-    const change = changeOfWorld(context, objectsAfter(body, context.objects)!)
-    const warnings = change ? runAtOnce(warningsOnLosses(change, NO_CLUSTER_FACTS)) : []
+    const change = changeOfWorld(context, validWriteIn(body, context.objects)!)
+    const warnings = change ? runAtOnce(warningsOnLosses(change, NO_CLUSTER_FACTS, READER)) : []
     return { ...answerTo(request, context), ...(warnings.length > 0 && { warnings }) }
   }
   const warning = (text: string) => ({ ...ALLOWED, warnings: [text] })
@@ -740,8 +741,8 @@ for (const [title, spec, fields] of [
     const context = { ...contextOf(...given), world: world(given) }
     const request = asked('UPDATE', written('IPAddressPool', 'spare', { addresses, ...fields }))
     const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
-    const change = changeOfWorld(context, objectsAfter(body, context.objects)!)
-    assert.deepEqual(change && runAtOnce(warningsOnLosses(change, NO_CLUSTER_FACTS)), [
+    const change = changeOfWorld(context, validWriteIn(body, context.objects)!)
+    assert.deepEqual(change && runAtOnce(warningsOnLosses(change, NO_CLUSTER_FACTS, READER)), [
       '1 Service would lose an address after the grace period: default/moved',
     ])
   })
@@ -767,10 +768,16 @@ test('a warning names a Service whose route goes to the sharers that localSharin
     written('IPAddressPool', 'one', { addresses, localSharing: true }),
   )
   const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
-  const change = changeOfWorld(context, objectsAfter(body, context.objects)!)!
+  const change = changeOfWorld(context, validWriteIn(body, context.objects)!)!
   const facts = { ...NO_CLUSTER_FACTS, slicesOf: (key: string) => context.world.slices.get(key) }
   assert.match(
-    runAtOnce(warningsOnLosses(change, facts)).join('\n'),
+    runAtOnce(warningsOnLosses(change, facts, READER)).join('\n'),
     /^1 Service would lose the last BGP route, .*: default\/old$/,
   )
+})
+
+test('a write may have null for its annotations and labels, as after a server-side apply', () => {
+  const meta = { annotations: null, labels: null }
+  const object = written('IPAddressPool', 'web', { addresses: ['192.0.2.0/24'] }, meta)
+  assert.deepEqual(answerTo(asked('CREATE', object)), ALLOWED)
 })

@@ -1,7 +1,7 @@
 // Pure. Answers the API server's admission requests: would this write cause a problem beside the objects that
 // exist? `config/resolve.ts` decides, so webhook, speaker, controller and `ferrule check` always agree.
 import * as z from 'zod'
-import { isDeliberate, isPending } from '../api/annotations.ts'
+import { confirmsLoss, isDeliberate, isPending } from '../api/annotations.ts'
 import type { Labels } from '../api/fields/selector.ts'
 import { parseApiVersion, versionsOf } from '../api/kind-descriptor.ts'
 import {
@@ -37,6 +37,7 @@ import {
 import {
   isWrongAlone,
   type OwnObject,
+  ownObjectsOf,
   problemsOfWrite,
   withObject,
   withoutLeaving,
@@ -48,7 +49,7 @@ export interface AdmissionContext {
   readonly objects: ConfigObjects
   /** The result of the last `resolve`. Without it, `objects` are resolved first. */
   readonly accepted?: Accepted | undefined
-  /** For the warnings about Services that a write would take down. */
+  /** For the Services that a write would take down. */
   readonly world?: World | undefined
 }
 
@@ -112,17 +113,49 @@ export function newTextIn(body: unknown, objects: ConfigObjects): WrittenText | 
 const rawConfigOf = (object: Request['object']): unknown =>
   (object as { spec?: { raw?: { rawConfig?: unknown } } } | null)?.spec?.raw?.rawConfig
 
-/** The objects after an allowed write. Undefined if the write cannot take a Service down. */
-export function objectsAfter(body: unknown, objects: ConfigObjects): ConfigObjects | undefined {
+/** A write that breaks no rule. */
+export interface ValidWrite {
+  readonly before: ConfigObjects
+  readonly after: ConfigObjects
+  /** It creates or edits a pool, and has no confirmation. A deletion is a decision by itself. */
+  readonly mustKeepAddresses: boolean
+  /**
+   * The API server has no client certificate, so any Pod can send a review. Only a sender that can read the stored object
+   * knows its UID. All others learn no names of Services.
+   */
+  readonly knowsStoredObject: boolean
+}
+
+/** Takes a review that `reviewWrite` has allowed. Undefined if the write cannot take a Service down. */
+export function validWriteIn(body: unknown, objects: ConfigObjects): ValidWrite | undefined {
   const { request } = Review.parse(body)
   const { kind } = request.kind
   const { operation, subResource, namespace, object, oldObject } = request
   if (!isOwnKind(kind) || kind === 'FRRConfiguration' || subResource) return undefined
-  if (namespace !== objects.namespace) return undefined
-  if (operation === 'DELETE') return withoutObject(objects, kind, request)
-  if (operation === 'CONNECT' || isSameText(object, oldObject)) return undefined
-  const parsed = parseWrite(named(request), oldObject, namespace)
-  return 'object' in parsed ? withObject(objects, parsed.object as OwnObject) : undefined
+  if (namespace !== objects.namespace || operation === 'CONNECT') return undefined
+  const { uid } = metadataOf(oldObject)
+  const knowsStoredObject =
+    uid !== undefined && ownObjectsOf(objects).some(({ metadata }) => metadata.uid === uid)
+  if (operation === 'DELETE') {
+    const after = withoutObject(objects, kind, request)
+    return { before: objects, after, mustKeepAddresses: false, knowsStoredObject }
+  }
+  if (isSameText(object, oldObject)) return undefined
+  const withVersion = (version: Request['object']) => {
+    if (version?.kind !== kind) return undefined
+    const parsed = parseWrite(named({ ...request, object: version }), oldObject, namespace)
+    return 'object' in parsed ? withObject(objects, parsed.object as OwnObject) : undefined
+  }
+  const after = withVersion(object)
+  // In a burst of edits, the watch may not have brought the stored version yet.
+  const before = withVersion(oldObject) ?? objects
+  const isPool = kind === 'IPAddressPool' || kind === 'AddressPool'
+  const mustKeepAddresses = isPool && !confirmsLoss(annotationsOf(object), annotationsOf(oldObject))
+  return after && { before, after, mustKeepAddresses, knowsStoredObject }
+}
+
+export function withRejection(review: AdmissionReview, sentence: string): AdmissionReview {
+  return { ...review, response: { ...review.response, ...denied([sentence]) } }
 }
 
 /** These come first, because a long list is cut. */
@@ -204,15 +237,21 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
 /** The API server always sends a name with the object; a request written by hand may lack it. */
 function named({ object, name, namespace }: Request): RawObject {
   const written = object as unknown as RawObject & { metadata?: Partial<RawObject['metadata']> }
-  const metadata = { ...written.metadata, name: written.metadata?.name ?? name }
+  // A server-side apply with an empty map of annotations or labels arrives with null.
+  const fields = Object.entries(written.metadata ?? {}).filter(([, value]) => value !== null)
+  const metadata = { ...Object.fromEntries(fields), name: written.metadata?.name ?? name }
   return { ...written, metadata: { ...metadata, ...(namespace ? { namespace } : {}) } }
 }
 
-const Annotated = z.object({
-  metadata: z.object({ annotations: z.record(z.string(), z.string()) }),
+const WithMetadata = z.object({
+  metadata: z.object({
+    uid: z.string().optional(),
+    annotations: z.record(z.string(), z.string()).nullish(),
+  }),
 })
-const annotationsOf = (object: Request['object']): Labels =>
-  Annotated.safeParse(object).data?.metadata.annotations ?? {}
+const metadataOf = (object: Request['object']) =>
+  WithMetadata.safeParse(object).data?.metadata ?? {}
+const annotationsOf = (object: Request['object']): Labels => metadataOf(object).annotations ?? {}
 
 const isSameText = (a: Request['object'], b: Request['oldObject']) => textOf(a) === textOf(b)
 function textOf(object: Request['object']): string {

@@ -8,7 +8,7 @@ import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { story } from '../support/harness/story.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { Controllers } from './support/controllers.ts'
+import { CALLS_LOCALHOST, Controllers } from './support/controllers.ts'
 import { skipWithoutKube } from './support/programs.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -36,12 +36,13 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()
   let server: ApiServer
   let controllers: Controllers
+  const webhookPorts = new Map<string, number>()
 
   const { step, runSteps } = story()
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    server = await startApiServer({ dir: folder.dir })
+    server = await startApiServer({ dir: folder.dir, flags: CALLS_LOCALHOST })
     await server.installCrds()
     await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     for (const file of ['certificate', 'service', 'validation']) {
@@ -49,7 +50,7 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
     }
     await server.apply(POOL)
     controllers = new Controllers(server)
-    for (const name of ['one', 'two']) await controllers.start(name)
+    for (const name of ['one', 'two']) webhookPorts.set(name, await controllers.start(name))
   })
   after(async () => {
     await controllers?.[Symbol.asyncDispose]()
@@ -110,6 +111,14 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
       assert.notEqual(bundles[0], '')
       assert.equal(await get('crd', 'bgppeers.metallb.io', bundle), bundles[0])
     }, TAKEOVER_MS)
+  })
+
+  step('the stand-by rejects a mistyped range until the write confirms it', async () => {
+    await controllers.callAt(webhookPorts.get((await leader()) === 'one' ? 'two' : 'one')!)
+    const mistyped = POOL.replace('192.0.2.', '192.0.20.')
+    const tryOut = (text: string) => server.apply(text, '--force-conflicts', '--dry-run=server')
+    await eventually(() => assert.rejects(tryOut(mistyped), /lose an address: default\/web-0/))
+    await tryOut(mistyped.replace('name: pool', 'name: pool, annotations: {ferrule.dev/change: a}'))
   })
 
   step(

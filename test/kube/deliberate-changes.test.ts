@@ -9,7 +9,7 @@ import { temporaryFolder } from '../support/harness/folder.ts'
 import { story } from '../support/harness/story.ts'
 import { ROOT } from '../support/repository/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { Controllers } from './support/controllers.ts'
+import { CALLS_LOCALHOST, Controllers } from './support/controllers.ts'
 import { type Helm, openHelm } from './support/helm.ts'
 import { skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
 
@@ -70,9 +70,7 @@ suite('a change of several objects', { skip }, () => {
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    // Otherwise the server does not follow an ExternalName to a webhook.
-    const flags = ['--enable-aggregator-routing=false']
-    server = await startApiServer({ dir: folder.path('server'), flags })
+    server = await startApiServer({ dir: folder.path('server'), flags: CALLS_LOCALHOST })
     helm = await openHelm(folder.path('helm'), server.kubeconfig)
     await server.installCrds()
     for (const file of [
@@ -84,7 +82,7 @@ suite('a change of several objects', { skip }, () => {
       await server.kubectl('apply', '-f', join(ROOT, `manifests/${file}.yaml`))
     }
     controllers = new Controllers(server)
-    await callAt(await controllers.start('one'))
+    await controllers.callAt(await controllers.start('one'))
   })
   after(async () => {
     await controllers?.[Symbol.asyncDispose]()
@@ -93,19 +91,6 @@ suite('a change of several objects', { skip }, () => {
   })
 
   const kubectl = (...args: string[]) => server.kubectl('-n', NAMESPACE, ...args)
-
-  async function callAt(port: number): Promise<void> {
-    const spec = { type: 'ExternalName', externalName: 'localhost', ipFamilyPolicy: null }
-    await kubectl('patch', 'service/metallb-webhook-service', '-p', JSON.stringify({ spec }))
-    const configuration = 'validatingwebhookconfiguration/metallb-webhook-configuration'
-    const names = await kubectl('get', configuration, '-o', 'jsonpath={.webhooks[*].name}')
-    const webhooks = names
-      .split(' ')
-      .map((name) => ({ name, failurePolicy: 'Fail', clientConfig: { service: { port } } }))
-    await kubectl('patch', configuration, '-p', JSON.stringify({ webhooks }))
-    const backwards = objectText('IPAddressPool', 'wrong', { addresses: ['10.0.0.9-10.0.0.1'] })
-    await eventually(() => assert.rejects(server.apply(backwards, '--dry-run=server'), /denied/))
-  }
 
   function apply(state: State, ...flags: string[]): Promise<string> {
     folder.write('objects.yaml', textOf(state))

@@ -9,7 +9,7 @@ import { story } from '../support/harness/story.ts'
 import { MAIN } from '../support/repository/program.ts'
 import { ROOT } from '../support/repository/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { Controllers } from './support/controllers.ts'
+import { CALLS_LOCALHOST, Controllers } from './support/controllers.ts'
 import { skipWithoutKube } from './support/programs.ts'
 
 const PATIENCE_MS = 120_000
@@ -41,8 +41,7 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    // Otherwise the server does not follow an ExternalName to a webhook.
-    server = await startApiServer({ dir: folder.dir, flags: ['--enable-aggregator-routing=false'] })
+    server = await startApiServer({ dir: folder.dir, flags: CALLS_LOCALHOST })
     await server.installCrds()
     await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     for (const file of ['certificate', 'service', 'validation']) {
@@ -148,32 +147,28 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     )
   })
 
-  step('a stand-by warns of an edit and of a deletion that would take addresses away', async () => {
-    const port = await controllers.start('four')
-    assert.equal(await controllers.leader(), 'three')
-    // The API server still expects the Service's name in the certificate.
-    const spec = { type: 'ExternalName', externalName: 'localhost', ipFamilyPolicy: null }
-    const service = ['service', 'metallb-webhook-service', '-n', 'metallb-system']
-    await server.kubectl('patch', ...service, '-p', JSON.stringify({ spec }))
-    const names = ['ipaddresspoolvalidationwebhook.metallb.io', 'pooldeletionwarning.ferrule.dev']
-    const webhooks = names.map((name) => ({
-      name,
-      failurePolicy: 'Fail',
-      clientConfig: { service: { port } },
-    }))
-    const configuration = ['validatingwebhookconfiguration', 'metallb-webhook-configuration']
-    await server.kubectl('patch', ...configuration, '-p', JSON.stringify({ webhooks }))
+  step(
+    'a stand-by rejects an edit that would take addresses away, and warns of a deletion',
+    async () => {
+      const port = await controllers.start('four')
+      assert.equal(await controllers.leader(), 'three')
+      await controllers.callAt(port)
 
-    const warns = (warning: RegExp, ...args: string[]) =>
-      eventually(async () => {
-        const flags = ['--dry-run=server', '--warnings-as-errors']
-        await assert.rejects(server.kubectl(...args, ...POOL, ...flags), warning)
-      }, PATIENCE_MS)
-    // The strangers have the 101st to the 1,100th address.
-    const half = ['--type=merge', '-p', '{"spec":{"addresses":["198.18.0.0/22"]}}']
-    await warns(/Warning: .*76 Services would lose an address.* and 71 more/, 'patch', ...half)
-    await warns(/Warning: .*1,?000 Services would lose an address/, 'delete')
-  })
+      const says = (text: RegExp, ...args: string[]) =>
+        eventually(async () => {
+          const flags = ['--dry-run=server', '--warnings-as-errors']
+          await assert.rejects(server.kubectl(...args, ...POOL, ...flags), text)
+        }, PATIENCE_MS)
+      // The strangers have the 101st to the 1,100th address.
+      const half = ['--type=merge', '-p', '{"spec":{"addresses":["198.18.0.0/22"]}}']
+      await says(
+        /denied the request: 76 Services would lose an address.* and 71 more/,
+        'patch',
+        ...half,
+      )
+      await says(/Warning: .*1,?000 Services would lose an address/, 'delete')
+    },
+  )
 
   step('status lists the users of a disabled pool', async () => {
     await server.kubectl('patch', ...POOL, '--type=merge', '-p', '{"spec":{"disabled":true}}')

@@ -294,6 +294,7 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
       assert.match(output, /3 packets transmitted, 3 received, 0% packet loss/)
       assert.doesNotMatch(output, /From |DUP/)
     }
+    await kubectl(...OWN, 'annotate', 'ipaddresspool/edge', 'ferrule.dev/allow-service-loss=always')
     await patchPool('edge', { extraClasses: null })
     await soon(() => assert.rejects(ping(NGINX)))
     assert.equal(await addressesOf('nginx'), NGINX)
