@@ -20,8 +20,9 @@ bgpAdvertisements: {}
 # L2Advertisement objects to create. Each key is a name, and its value is the spec.
 l2Advertisements: {}
 
-# Apply the objects in these values even if a Service would lose an address, its last BGP route,
-# or the node that answers for it on layer 2. Also allows an upgrade that renames the speakers.
+# Confirms one upgrade in which a Service loses an address, its last BGP route or its answer on
+# layer 2, or which renames the speakers. Use the value that the rejection names. With Helm
+# itself, `true` also works if the last upgrade had another value.
 allowServiceLoss: false
 
 # Secrets for pulling the images.

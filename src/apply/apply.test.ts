@@ -7,6 +7,7 @@ import {
 } from '../../test/support/api-server/fake-api-server.ts'
 import { openAccess } from '../../test/support/api-server/open-access.ts'
 import * as build from '../../test/support/objects/build.ts'
+import { ALLOCATED_FROM_POOL, ALLOW_SERVICE_LOSS } from '../api/annotations.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { openClient } from '../kube/client/client.ts'
 import { pathOf, RESOURCES, type ServedKind } from '../kube/client/resources.ts'
@@ -32,6 +33,7 @@ async function fakeCluster() {
         fence: NO_FENCE,
         lbClass: '',
         given: given as AppliedObject[],
+        prunes: false,
         allowsLosses: false,
         patienceMs: 60_000,
         say: (line) => said.push(line),
@@ -97,4 +99,30 @@ test('the permissions of version 0.4.0 are enough', async () => {
   }
   assert.equal(await cluster.apply([pool('a', '192.0.2.0/28')], { patienceMs: 0 }), undefined)
   assert.match(cluster.said.join(), /a created,warning: .*secrets.*warning: .*endpointslices/)
+})
+
+test('an object of an earlier run is deleted only with --prune', async () => {
+  await using cluster = await fakeCluster()
+  await cluster.apply([pool('a', '192.0.2.0/28')])
+  await cluster.apply([pool('b', '198.51.100.0/28')])
+  assert.doesNotMatch(cluster.said.join(), /deleted/)
+  await cluster.apply([pool('b', '198.51.100.0/28')], { prunes: true })
+  assert.match(cluster.said.at(-1)!, /a deleted/)
+})
+
+test('a pool can allow for good that its edits take addresses, but not its deletion', async () => {
+  await using cluster = await fakeCluster()
+  const spec = { type: 'LoadBalancer', clusterIPs: ['10.96.0.1'] }
+  const status = { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } }
+  const annotations = { [ALLOCATED_FROM_POOL]: 'a' }
+  cluster.put(build.raw('Service', 'web', { spec, status }, { annotations }), 'default')
+  const allowing = (name: string, range: string) => {
+    const meta = { annotations: { [ALLOW_SERVICE_LOSS]: 'always' } }
+    return build.raw('IPAddressPool', name, { spec: { addresses: [range] } }, meta)
+  }
+  await cluster.apply([allowing('a', '192.0.2.0/28')])
+  const other = allowing('b', '203.0.113.0/28')
+  assert.equal((await cluster.apply([other], { prunes: true }))?.isLoss, true)
+  assert.equal((await cluster.apply([pool('a', '198.51.100.0/28'), other]))?.isLoss, true)
+  assert.equal(await cluster.apply([allowing('a', '198.51.100.0/28')]), undefined)
 })

@@ -20,7 +20,7 @@ export interface ApplyPlace extends Pick<ApplyInput, 'namespace' | 'frrk8sNamesp
   readonly signal: AbortSignal
 }
 
-export interface ApplyOptions extends ApplyPlace, Pick<ApplyInput, 'given' | 'lbClass'> {
+export interface ApplyOptions extends ApplyPlace, Pick<ApplyInput, 'given' | 'lbClass' | 'prunes'> {
   readonly fence: Fence
   readonly allowsLosses: boolean
   readonly patienceMs: number
@@ -39,15 +39,14 @@ const BACKOFF = { firstMs: 250, maxMs: 5_000 }
 
 /** Resolves with undefined when the cluster has the objects. */
 export async function applyObjects(options: ApplyOptions): Promise<ApplyRejection | undefined> {
-  const { namespace, frrk8sNamespace, lbClass, given, patienceMs, say, signal } = options
+  const { namespace, patienceMs, say, signal } = options
   const until = performance.now() + patienceMs
   let said = ''
   let hasBegun = false
   for (let failures = 1; ; failures++) {
     try {
       const cluster = await readForApply(options)
-      const now = Date.now()
-      const plan = planApply({ ...cluster, namespace, frrk8sNamespace, lbClass, given, now })
+      const plan = planApply({ ...options, ...cluster, now: Date.now() })
       const objections = objectionsTo(plan, options)
       const warn = () => {
         for (const warning of plan.warnings) say(`warning: ${printProblem(warning)}`)
@@ -79,18 +78,26 @@ export async function applyObjects(options: ApplyOptions): Promise<ApplyRejectio
 
 const UNCHANGED = 'Nothing was changed.'
 const BEGUN = 'The cluster changed during the writes, and may have only some of the objects.'
-const TO_ALLOW =
-  'Correct the objects, or delete these Services, or set allowServiceLoss (the flag --allow-service-loss).'
 
-/** A pool may have thousands of Services, so this prints only some objections. */
-export function printRejection(rejection: ApplyRejection, shownMax: number): string[] {
+export interface RejectionWording {
+  /** A pool may have thousands of Services. */
+  readonly shownMax: number
+  /** For the objects of the chart: the value of `allowServiceLoss` that confirms this change. Otherwise empty. */
+  readonly confirmation: string
+}
+
+export function printRejection(
+  rejection: ApplyRejection,
+  { shownMax, confirmation }: RejectionWording,
+): string[] {
   const { objections, isLoss, hasBegun } = rejection
   const more = objections.length - shownMax
   const state = hasBegun ? BEGUN : UNCHANGED
+  const way = confirmation ? `the value allowServiceLoss=${confirmation}` : '--allow-service-loss'
   return [
     ...objections.slice(0, shownMax),
     ...(more > 0 ? [`and ${more} more`] : []),
-    isLoss ? `${state} ${TO_ALLOW}` : state,
+    isLoss ? `${state} Correct the objects, or confirm this one change with ${way}` : state,
   ]
 }
 

@@ -4,6 +4,7 @@ import * as build from '../../test/support/objects/build.ts'
 import { CHANGE } from '../api/annotations.ts'
 import type { AnyObject } from '../api/kinds.ts'
 import { refOf } from '../config/parse.ts'
+import type { StateReport } from '../report/reported-states.ts'
 import { planApply } from './plan.ts'
 import { APPLIED_LABEL, type AppliedKind, type AppliedObject } from './steps.ts'
 
@@ -35,10 +36,11 @@ function plan(
   given: readonly AppliedObject[],
   lbClass = '',
   more: readonly AnyObject[] = [],
+  states: readonly StateReport[] = [],
 ) {
   const others = [web, ...more].map((object) => ({ ref: refOf(object), object }))
-  const reports = { isLive: true, sessions: [], states: [] }
-  const cluster = { stored, others, unread: [], reports }
+  const reports = { isLive: true, sessions: [], states }
+  const cluster = { stored, others, unread: [], reports, prunes: true }
   const planned = planApply({ namespace: build.NAMESPACE, lbClass, now: 0, given, ...cluster })
   const harmful = planned.effects.filter(({ isHarmful }) => isHarmful)
   return {
@@ -231,3 +233,12 @@ for (const [name, stored, nodeNetwork, codes] of [
     )
   })
 }
+
+test('apply: a pool that would move to another network takes addresses', () => {
+  const networks = [{ interface: 'eth1', network: '10.2.0.0/24' }]
+  const states = [{ metadata: { name: 'n1' }, status: { node: 'n1', networks } }]
+  const lossesWithin = (range: string) =>
+    plan([PLACED], [relative({ ...HOSTS, within: [range] })], '', [], states).losses
+  assert.deepEqual(lossesWithin('10.2.0.0/16'), [{ name: 'default/web', code: 'changesAddress' }])
+  assert.deepEqual(lossesWithin('10.3.0.0/16'), [])
+})

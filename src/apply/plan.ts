@@ -1,12 +1,11 @@
 // Pure. Plans `ferrule apply`: its writes, their errors, and their effects on the Services. It judges the result as a whole and
 // before the first write, because the webhook sees one write at a time.
+import { ALLOCATED_FROM_POOL, alwaysAllowsLoss } from '../api/annotations.ts'
 import type { RawObject } from '../api/kinds.ts'
-import type { Pool } from '../config/config.ts'
-import { sameValue } from '../config/incremental/same.ts'
-import { awaitedBlocks } from '../config/node-network.ts'
 import type { HomeNamespaces } from '../config/objects.ts'
 import { parseObject, refOf } from '../config/parse.ts'
 import { type Problem, printProblem, problemAt, refKey } from '../config/problem.ts'
+import { networkReportsIn } from '../controller/network-reports.ts'
 import { reportedNeighborsIn } from '../inspect/reported-neighbors.ts'
 import { placeholdersFor, problemOf, type UnreadKind } from '../inspect/unread.ts'
 import type { ObjectChange } from '../kube/source.ts'
@@ -21,6 +20,7 @@ import { peersByNode } from '../reconciler/prediction/offers.ts'
 import { flagsOfSpeakers } from '../report/reported-states.ts'
 import type { SpeakerReports } from '../report/verdict/evidence.ts'
 import { nodeFactsIn } from '../report/verdict/node-facts.ts'
+import { poolsThatMayMove, withComingNetworks } from '../webhook/coming-networks.ts'
 import { isOfSecret, problemsOfAll } from '../webhook/write-problems.ts'
 import { type ApplyStep, planSteps, type StepsInput } from './steps.ts'
 
@@ -74,18 +74,39 @@ export function planApply(input: ApplyInput): ApplyPlan {
   )
   // Another tool writes the Secrets, perhaps a moment later.
   const problems = found.filter((problem) => !isOfSecret(problem))
-  const change = { before: before.world, after: after.world }
+  const written = { before: before.world, after: after.world }
+  const change = withComingNetworks(written, networkReportsIn(reports.states))
   const warnings = [
     ...found.filter(isOfSecret),
     ...unknownVersions(before.world.problems, edits),
-    ...unknownNetworks(change),
+    ...unknownNetworks(written),
     ...unread.filter((kind) => kind.namespace === namespace).map(problemOf),
   ]
   const hasSlices = unread.every(({ kind }) => kind !== 'EndpointSlice')
   const slicesOf = (key: string) => (hasSlices ? (before.world.slices.get(key) ?? []) : undefined)
   const facts = { ...nodeFactsIn(reports, before.world), slicesOf }
-  const effects = problems.length > 0 ? [] : predictEffects(change, facts)
+  const effects =
+    problems.length > 0 ? [] : withLossesAllowed(predictEffects(change, facts), steps, change)
   return { steps, problems, warnings, effects, change, changeBySecrets }
+}
+
+/** As in the webhook, a pool may allow for good that its edits take addresses. */
+function withLossesAllowed(
+  effects: readonly ServiceEffect[],
+  steps: readonly ApplyStep[],
+  { before }: WorldChange,
+): ServiceEffect[] {
+  const edited = steps.flatMap(({ verb, object }) => (verb === 'update' ? object : []))
+  const pools = edited
+    .filter(
+      ({ kind, metadata }) => kind === 'IPAddressPool' && alwaysAllowsLoss(metadata.annotations),
+    )
+    .map(({ metadata }) => metadata.name)
+  return effects.map((effect) => {
+    const pool = before.services.get(effect.service)!.metadata.annotations[ALLOCATED_FROM_POOL]
+    const isAllowed = effect.effect.endsWith('Address') && pools.includes(pool ?? '')
+    return isAllowed ? { ...effect, isHarmful: false } : effect
+  })
 }
 
 /** The sentences that stand against a plan. Empty if it may be carried out. */
@@ -157,16 +178,10 @@ function unknownVersions(problems: readonly Problem[], edits: readonly ObjectCha
     .map(({ ref }) => problemAt(ref, '', 'unknown-version', message))
 }
 
-/** The controller chooses the network only after the write. Until then the Services keep their addresses, and so they do in the prediction. */
-function unknownNetworks({ before, after }: WorldChange): Problem[] {
-  const former = new Map(before.config.pools.map((pool) => [pool.name, pool]))
-  const choiceOf = (pool: Pool | undefined) => ({ ...pool?.nodeNetwork, hosts: undefined })
-  const mayMove = (pool: Pool) =>
-    awaitedBlocks(pool).length > 0 || !sameValue(choiceOf(pool), choiceOf(former.get(pool.name)))
+function unknownNetworks(change: WorldChange): Problem[] {
   const message =
-    'the controller has yet to choose the network; this command cannot predict which Services then get, change or lose an address'
-  return after.config.pools
-    .filter((pool) => pool.nodeNetwork && mayMove(pool))
-    .map(({ kind, name }) => ({ kind, namespace: after.namespace, name }))
+    'the controller has yet to choose the network; the prediction rests on the networks that the speakers report now'
+  return poolsThatMayMove(change)
+    .map(({ kind, name }) => ({ kind, namespace: change.after.namespace, name }))
     .map((ref) => problemAt(ref, 'spec.nodeNetwork', 'unknown-network', message))
 }

@@ -1,4 +1,4 @@
-// Pure. The writes that make the cluster have exactly the given objects, beside those that others have created.
+// Pure. The writes that give the cluster the given objects, and with `--prune` delete those of earlier runs.
 import { CHANGE } from '../api/annotations.ts'
 import type { Labels } from '../api/fields/selector.ts'
 import type { RawObject } from '../api/kinds.ts'
@@ -43,6 +43,8 @@ export interface StepsInput {
   readonly namespace: string
   readonly now: number
   readonly given: readonly AppliedObject[]
+  /** `--prune` */
+  readonly prunes: boolean
   /** The objects of `APPLIED_KINDS` as the API server has them. */
   readonly stored: readonly AppliedObject[]
 }
@@ -54,7 +56,7 @@ export interface ApplyStep {
 
 /** An object that waits for a finalizer counts as gone. The API server rejects its creation until it is. */
 export function planSteps(input: StepsInput): ApplyStep[] {
-  const { namespace, given } = input
+  const { namespace, given, prunes } = input
   // Forgotten values must not delete the pools.
   if (given.length === 0) return []
   const keyOf = (object: RawObject) => refKey(refOf(object, namespace))
@@ -64,6 +66,7 @@ export function planSteps(input: StepsInput): ApplyStep[] {
   const writes = inOrder(given).flatMap((object) =>
     stepFor(object, existing.get(keyOf(object)), input),
   )
+  if (!prunes) return writes
   const deletions = inOrder(stored)
     .filter(({ metadata }) => metadata.labels?.[APPLIED_LABEL] === 'true')
     .filter((object) => !wanted.has(keyOf(object)))
@@ -110,7 +113,7 @@ function stepFor(
     name: given.metadata.name,
     namespace,
     labels,
-    // Lets the write pass the webhook while it conflicts with an object that a later step changes.
+    // The plan is judged as a whole. So this write may conflict with an object that a later step changes, or take addresses.
     annotations: { ...annotations, [CHANGE]: new Date(now).toISOString() },
   }
   const { apiVersion, kind, spec } = given

@@ -128,18 +128,20 @@ export class ValuesLoop implements AsyncDisposable {
   async #differs({ given, problems }: ChartValues): Promise<boolean> {
     if (problems.length > 0) return true
     const stored = await listStored({ ...this.#options, signal: this.#stop.signal })
-    return planSteps({ ...this.#options, given, stored, now: Date.now() }).length > 0
+    return planSteps({ ...this.#options, given, stored, prunes: true, now: Date.now() }).length > 0
   }
 
-  async #apply({ given, problems, allowsLosses }: ChartValues): Promise<string | undefined> {
+  async #apply(values: ChartValues): Promise<string | undefined> {
+    const { problems, confirmation } = values
     if (problems.length > 0) return problems.slice(0, REASONS_MAX).map(printProblem).join('. ')
     const say = (line: string) => this.#options.log.info({ op: 'values' }, line)
     const { signal } = this.#stop
     try {
       // The loop tries again, with the newest content.
-      const options = { ...this.#options, given, allowsLosses, patienceMs: 0, say, signal }
+      const options = { ...this.#options, ...values, prunes: true, patienceMs: 0, say, signal }
       const rejection = await applyObjects(options)
-      return rejection && printRejection(rejection, REASONS_MAX).join('. ')
+      const wording = { shownMax: REASONS_MAX, confirmation }
+      return rejection && printRejection(rejection, wording).join('. ')
     } catch (error) {
       if (!isStatus(error, 400, 422)) throw error
       return describe(error)
@@ -149,6 +151,7 @@ export class ValuesLoop implements AsyncDisposable {
 
 interface ChartValues extends Pick<ApplyOptions, 'given' | 'allowsLosses'> {
   readonly problems: readonly Problem[]
+  readonly confirmation: string
 }
 
 function parseValues(data: Readonly<Record<string, string>>, namespace: string): ChartValues {
@@ -159,5 +162,6 @@ function parseValues(data: Readonly<Record<string, string>>, namespace: string):
     ...read.problems.filter(({ severity }) => !severity),
     ...given.flatMap((object) => problemsOfGiven(object, namespace)),
   ]
-  return { given, problems, allowsLosses: textOf('allowServiceLoss') === 'true' }
+  const allowsLosses = textOf('allowServiceLoss') === 'true'
+  return { given, problems, allowsLosses, confirmation: textOf('confirmation') || 'true' }
 }

@@ -32,6 +32,9 @@ const flags = {
     ...filenameFlag,
     about: 'File with all objects; - is standard input. You can repeat the flag.',
   },
+  prune: booleanFlag(
+    'Delete the objects that this command or the chart has written earlier, and that are not in the files.',
+  ),
   allowServiceLoss: booleanFlag(
     'Apply the objects even if a Service would lose an address, its last BGP route, or the node that answers for it on layer 2.',
   ),
@@ -56,15 +59,16 @@ const flags = {
 
 export const help: CommandHelp = {
   usage:
-    'apply -f FILE [--dry-run [--strict] [-o json]] [--allow-service-loss] [--lb-class CLASS] [--kubeconfig FILE]',
+    'apply -f FILE [--prune] [--dry-run [--strict] [-o json]] [--allow-service-loss] [--lb-class CLASS] [--kubeconfig FILE]',
   about: [
-    `Writes pools, advertisements, peers, BFD profiles and communities to the cluster as one change. It gives them the label ${APPLIED_LABEL}=true, and deletes the objects with this label that are not in the files. The Helm chart runs this command for the objects in its values.`,
+    `Writes pools, advertisements, peers, BFD profiles and communities to the cluster as one change. It gives them the label ${APPLIED_LABEL}=true, and only with --prune deletes the objects with this label that are not in the files. The Helm chart runs it with --prune for the objects in its values.`,
     'If the result would have an error, or a Service would stop working, the command changes nothing and exits with 1. A dry run has the same exit code.',
     'Without --lb-class, the command takes the class from the running speakers.',
   ],
   examples: {
     'apply -f network.yaml --dry-run': 'List what the change would do',
     'apply -f network.yaml': 'Make the change',
+    'apply -f network.yaml --prune': 'Also delete the objects that the file no longer has',
   },
   flags,
 }
@@ -94,7 +98,13 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (read.written.length === 0) throw new UsageError('-f: the files have no object')
   using client = openClient(await accessTo(asked))
   const place = { client, namespace, frrk8sNamespace, signal }
-  const change = { ...place, lbClass, given, allowsLosses: asked.allowServiceLoss }
+  const change = {
+    ...place,
+    lbClass,
+    given,
+    prunes: asked.prune,
+    allowsLosses: asked.allowServiceLoss,
+  }
   if (dryRun) {
     const cluster = await readForApply(place)
     const secrets = read.written.filter(isSecret)
@@ -112,6 +122,8 @@ function show(preview: ApplyPreview, { output, strict }: FlagValues<typeof flags
 }
 
 function reject(rejection: ApplyRejection): number {
-  process.stderr.write(`${printRejection(rejection, SHOWN_MAX).join('\n')}\n`)
+  // The chart sets it for its Job.
+  const wording = { shownMax: SHOWN_MAX, confirmation: process.env.FERRULE_CONFIRMATION ?? '' }
+  process.stderr.write(`${printRejection(rejection, wording).join('\n')}\n`)
   return 1
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { after, afterEach, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { stringify } from 'yaml'
+import { releasedCharts } from '../promises/record.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { metallbChart } from '../support/metallb/chart.ts'
@@ -140,7 +141,53 @@ suite('the chart and the installed release', { skip }, () => {
   test('only allowServiceLoss lets an upgrade rename the speakers', async () => {
     await upgrade({ fullnameOverride: 'edge' })
     await assert.rejects(upgrade({}), /the DaemonSet edge-speaker would become speaker/)
-    assert.match(await upgrade({ allowServiceLoss: true }), /allowServiceLoss is on/)
+    assert.match(await upgrade({ allowServiceLoss: true }), /allowServiceLoss confirms/)
+    const again = { fullnameOverride: 'edge', allowServiceLoss: true }
+    const [, allowServiceLoss] = /allowServiceLoss=([\w-]+)/.exec(
+      await upgrade(again).catch(String),
+    )!
+    assert.match(await upgrade({ ...again, allowServiceLoss }), /allowServiceLoss confirms/)
+  })
+
+  test('allowServiceLoss confirms only the upgrade that sets it', async () => {
+    const stored = async (key: string) =>
+      atob(await kubectl('get', 'secret/ferrule-objects', '-o', `jsonpath={.data.${key}}`))
+    async function isConfirmed(...args: string[]): Promise<boolean> {
+      await helm.run(['upgrade', ...RELEASE, CHART, '--no-hooks', ...args])
+      const hooks = await helm.run(['get', 'hooks', ...RELEASE])
+      assert.equal(await stored('allowServiceLoss'), `${hooks.includes('--allow-service-loss')}`)
+      return hooks.includes('--allow-service-loss')
+    }
+    const { chart } = releasedCharts().find(({ version }) => version === '0.5.0')!
+    await upgrade({ ...POOLS, allowServiceLoss: true }, chart)
+    assert.equal(await isConfirmed('--reuse-values'), false)
+    for (const reuse of ['--reuse-values', '--reset-then-reuse-values']) {
+      const name = await stored('confirmation')
+      for (const value of [name, 'true']) {
+        assert.equal(await isConfirmed(reuse, `--set=allowServiceLoss=${value}`), true)
+        assert.equal(await isConfirmed(reuse), false)
+      }
+    }
+    // No kubelet runs the hook, so this upgrade fails, and Helm reuses the values of the one before.
+    const failing = ['--reuse-values', '--set=allowServiceLoss=false', '--timeout=1s']
+    await assert.rejects(helm.run(['upgrade', ...RELEASE, CHART, ...failing]), /hooks failed/)
+    assert.equal(await isConfirmed('--reuse-values'), false)
+  })
+
+  test('a rendered chart takes only a confirmation that names its objects', async () => {
+    const render = (values: object) =>
+      helm.run(['template', ...RELEASE, CHART, '-f', '-'], stringify(values))
+    const withPassword = (password: string) => ({ ...POOLS, bgpPeers: { router: { password } } })
+    const [allowServiceLoss] = /change-\w{8}/.exec(await render(withPassword('a"b')))!
+    const other = { ipAddressPools: { lan: { addresses: ['192.0.3.0/28'] } } }
+    const confirmed = { ...withPassword('c'), allowServiceLoss }
+    assert.match(await render(confirmed), /- --prune\n +- --allow-service-loss/)
+    for (const edit of [other, { allowServiceLoss: true }]) {
+      assert.doesNotMatch(await render({ ...confirmed, ...edit }), /--allow-service-loss/)
+    }
+    // That version would not start with the flag.
+    const old = { ...POOLS, controller: { image: { tag: '0.4.0' } } }
+    assert.doesNotMatch(await render(old), /--prune/)
   })
 
   test('MetalLB’s speakers keep their permissions and files until the last one is gone', async () => {

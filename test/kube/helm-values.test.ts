@@ -91,11 +91,11 @@ suite('the chart at an API server', { skip }, () => {
     await kubectl('delete', 'job', job.metadata.name)
     const { data } = JSON.parse(await kubectl('get', 'secret', 'ferrule-objects', '-o', 'json'))
     folder.write('objects.json', Buffer.from(data['objects.json'], 'base64').toString())
-    const args = job.spec.template.spec.containers[0].args.map((arg: string) =>
-      arg.replace('/etc/ferrule', folder.dir),
-    )
+    const [container] = job.spec.template.spec.containers
+    const args = container.args.map((arg: string) => arg.replace('/etc/ferrule', folder.dir))
+    const env = Object.fromEntries(container.env.map(({ name, value }: Json) => [name, value]))
     const { kubeconfig } = await server.access(JOB_ACCOUNT)
-    const options = { all: true, reject: false } as const
+    const options = { env, all: true, reject: false } as const
     const ran = await execa(process.execPath, [MAIN, ...args, '--kubeconfig', kubeconfig], options)
     return `${ran.exitCode}: ${ran.all.replace(/^cluster .*\n?/m, '')}`
   }
@@ -136,8 +136,9 @@ suite('the chart at an API server', { skip }, () => {
     assert.equal(await objects(), all)
 
     const moved = { ipAddressPools: { lan: { addresses: ['198.51.100.0/28'] } }, l2Advertisements }
+    const [, allowServiceLoss] = /allowServiceLoss=(\S+)/.exec(await upgradeWithJob(moved))!
     assert.equal(
-      await upgradeWithJob({ ...moved, bgpPeers: { router: null }, allowServiceLoss: true }),
+      await upgradeWithJob({ ...moved, bgpPeers: { router: null }, allowServiceLoss }),
       '0: IPAddressPool lb/lan updated\nBGPPeer lb/router deleted\nBFDProfile lb/fast deleted',
     )
     await helm.run(['uninstall', 'ferrule', '-n', NAMESPACE])

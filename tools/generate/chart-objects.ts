@@ -25,9 +25,9 @@ export const OBJECT_SETTINGS: readonly InstallSetting[] = [
   })),
   {
     path: ['allowServiceLoss'],
-    schema: z.boolean(),
+    schema: z.union([z.boolean(), z.string()]),
     about:
-      'Apply the objects in these values even if a Service would lose an address, its last BGP route, or the node that answers for it on layer 2. Also allows an upgrade that renames the speakers.',
+      'Confirms one upgrade in which a Service loses an address, its last BGP route or its answer on layer 2, or which renames the speakers. Use the value that the rejection names. With Helm itself, `true` also works if the last upgrade had another value.',
     initial: false,
     edits: [],
   },
@@ -54,6 +54,40 @@ ${kinds.join('\n')}
 {{- toJson $objects }}
 {{- end -}}
 
+{{/* Names the present objects. It appears in messages, so it must not depend on a password. */}}
+{{- define "ferrule.changeName" -}}
+change-{{ regexReplaceAll \`"password":"(\\\\.|[^"\\\\])*"\` (include "ferrule.objects" .) "" | sha256sum | trunc 8 }}
+{{- end -}}
+
+{{/*
+The values of allowServiceLoss that Helm may reuse, as a JSON list: that of the last upgrade, and if it has failed, also that of
+the last successful one. A Secret of 0.5.0 has only the key allowServiceLoss.
+*/}}
+{{- define "ferrule.usedValues" -}}
+{{- $stored := (lookup "v1" "Secret" .Release.Namespace "ferrule-objects").data | default dict }}
+{{- $last := $stored.lastValue | default $stored.allowServiceLoss | default "" | b64dec | default "false" }}
+{{- $record := lookup "v1" "Secret" .Release.Namespace (printf "sh.helm.release.v1.%s.v%d" .Release.Name (sub .Release.Revision 1)) }}
+{{- $hasSucceeded := eq (dig "metadata" "labels" "status" "deployed" $record) "deployed" }}
+{{- list $last (ternary $last ($stored.deployedValue | default "" | b64dec | default "false") $hasSucceeded) | toJson }}
+{{- end -}}
+
+{{/*
+"true" if allowServiceLoss confirms this upgrade. The value stays in the release or in Git, so it counts only if it is new.
+A tool that only renders the chart cannot see the last value. There it must name the objects, so that it ends with them.
+*/}}
+{{- define "ferrule.allowsLoss" -}}
+{{- $value := toString .Values.allowServiceLoss }}
+{{- $isNew := not (has $value (include "ferrule.usedValues" . | fromJsonArray)) }}
+{{- $seesCluster := not (empty (lookup "apps/v1" "DaemonSet" .Release.Namespace "")) }}
+{{- and $isNew (or (eq $value (include "ferrule.changeName" .)) (and $seesCluster (eq $value "true"))) }}
+{{- end -}}
+
+{{/* The value of allowServiceLoss that would confirm these objects in the next upgrade. */}}
+{{- define "ferrule.confirmation" -}}
+{{- $name := include "ferrule.changeName" . }}
+{{- ternary "true" $name (eq $name (toString .Values.allowServiceLoss)) }}
+{{- end -}}
+
 {{/* The name of the Secret, if the controller has the permissions to apply it. */}}
 {{- define "ferrule.objectsSecret" -}}
 {{- if and .Values.rbac.create (include "ferrule.objects" . | fromJsonArray) }}ferrule-objects{{ end }}
@@ -62,7 +96,7 @@ ${kinds.join('\n')}
 
 export const OBJECTS_TEMPLATE = `{{- $objects := include "ferrule.objects" . | fromJsonArray }}
 {{- /* Without any object the chart touches none: an upgrade that forgets the values must not delete the pools. */}}
-{{- if $objects }}
+{{- if or $objects .Values.allowServiceLoss }}
 # A Secret, because a BGPPeer may have a password.
 apiVersion: v1
 kind: Secret
@@ -71,8 +105,11 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
 data:
   objects.json: {{ dict "apiVersion" "v1" "kind" "List" "items" $objects | toJson | b64enc }}
-  # Always present: after a failed release, Helm would not remove the key.
-  allowServiceLoss: {{ .Values.allowServiceLoss | default false | toString | b64enc }}
+  # Always present: after a failed release, Helm would not remove a key.
+  allowServiceLoss: {{ include "ferrule.allowsLoss" . | b64enc }}
+  lastValue: {{ .Values.allowServiceLoss | default false | toString | b64enc }}
+  deployedValue: {{ include "ferrule.usedValues" . | fromJsonArray | last | b64enc }}
+  confirmation: {{ include "ferrule.confirmation" . | b64enc }}
 {{- end }}
 {{- if $objectsSecret }}
 ---

@@ -66,10 +66,11 @@ ${KINDS_OF_USERS.map(([apiVersion, kind]) => `      (list "${apiVersion}" "${kin
     {{- end }}
   {{- end }}
 {{- end }}
-{{- if and .Release.IsUpgrade .Values.speaker.enabled (not .Values.allowServiceLoss) (not (include "ferrule.workload" (list . "speaker") | fromJson)) }}
+{{- if and .Release.IsUpgrade .Values.speaker.enabled (ne (include "ferrule.allowsLoss" .) "true") (not (include "ferrule.workload" (list . "speaker") | fromJson)) }}
+  {{- $confirmation := include "ferrule.confirmation" . }}
   {{- range (lookup "apps/v1" "DaemonSet" .Release.Namespace "").items }}
     {{- if and (include "ferrule.isOfRelease" (list $ .)) (eq (dig "labels" "app.kubernetes.io/component" "" .spec.template.metadata) "speaker") }}
-      {{- $problems = append $problems (printf "fullnameOverride, nameOverride and metallbNames: the DaemonSet %s would become %s, which stops all speakers at once; keep these values as they were, or set allowServiceLoss" .metadata.name $daemonSet) }}
+      {{- $problems = append $problems (printf "fullnameOverride, nameOverride and metallbNames: the DaemonSet %s would become %s, which stops all speakers at once; keep these values as they were, or confirm this one change with allowServiceLoss=%s" .metadata.name $daemonSet $confirmation) }}
     {{- end }}
   {{- end }}
 {{- end }}`

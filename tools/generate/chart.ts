@@ -100,9 +100,9 @@ ${KEPT_NOTES}
 
 This release has no rollout gate, so a harmful upgrade reaches every node. To turn it on, set speaker.stateVolume=hostPath.
 {{- end }}
-{{- if .Values.allowServiceLoss }}
+{{- if eq (include "ferrule.allowsLoss" .) "true" }}
 
-allowServiceLoss is on. Set it to false in your next upgrade, so that Ferrule rejects a harmful edit again.
+allowServiceLoss confirms this upgrade, and no later one.
 {{- end }}
 {{- with include "ferrule.ignored" . | fromJsonArray }}
 

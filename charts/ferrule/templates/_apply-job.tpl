@@ -31,9 +31,16 @@ spec:
             {{- with (.Values.frrk8s).namespace }}
             - --frrk8s-namespace={{ . }}
             {{- end }}
-            {{- if .Values.allowServiceLoss }}
+            {{- /* An upgrade may keep the image. Before 0.6.0 it always prunes, and would not start with the flag. */}}
+            {{- $tag := toString .Values.controller.image.tag }}
+            {{- if or (eq $tag .Chart.AppVersion) (not (regexMatch "^v?0[.][0-5][.]" $tag)) }}
+            - --prune
+            {{- end }}
+            {{- if eq (include "ferrule.allowsLoss" .) "true" }}
             - --allow-service-loss
             {{- end }}
+          env:
+            - {name: FERRULE_CONFIRMATION, value: {{ include "ferrule.confirmation" . | quote }}}
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests: {cpu: 10m, memory: 96Mi}

@@ -19,6 +19,40 @@
 {{- toJson $objects }}
 {{- end -}}
 
+{{/* Names the present objects. It appears in messages, so it must not depend on a password. */}}
+{{- define "ferrule.changeName" -}}
+change-{{ regexReplaceAll `"password":"(\\.|[^"\\])*"` (include "ferrule.objects" .) "" | sha256sum | trunc 8 }}
+{{- end -}}
+
+{{/*
+The values of allowServiceLoss that Helm may reuse, as a JSON list: that of the last upgrade, and if it has failed, also that of
+the last successful one. A Secret of 0.5.0 has only the key allowServiceLoss.
+*/}}
+{{- define "ferrule.usedValues" -}}
+{{- $stored := (lookup "v1" "Secret" .Release.Namespace "ferrule-objects").data | default dict }}
+{{- $last := $stored.lastValue | default $stored.allowServiceLoss | default "" | b64dec | default "false" }}
+{{- $record := lookup "v1" "Secret" .Release.Namespace (printf "sh.helm.release.v1.%s.v%d" .Release.Name (sub .Release.Revision 1)) }}
+{{- $hasSucceeded := eq (dig "metadata" "labels" "status" "deployed" $record) "deployed" }}
+{{- list $last (ternary $last ($stored.deployedValue | default "" | b64dec | default "false") $hasSucceeded) | toJson }}
+{{- end -}}
+
+{{/*
+"true" if allowServiceLoss confirms this upgrade. The value stays in the release or in Git, so it counts only if it is new.
+A tool that only renders the chart cannot see the last value. There it must name the objects, so that it ends with them.
+*/}}
+{{- define "ferrule.allowsLoss" -}}
+{{- $value := toString .Values.allowServiceLoss }}
+{{- $isNew := not (has $value (include "ferrule.usedValues" . | fromJsonArray)) }}
+{{- $seesCluster := not (empty (lookup "apps/v1" "DaemonSet" .Release.Namespace "")) }}
+{{- and $isNew (or (eq $value (include "ferrule.changeName" .)) (and $seesCluster (eq $value "true"))) }}
+{{- end -}}
+
+{{/* The value of allowServiceLoss that would confirm these objects in the next upgrade. */}}
+{{- define "ferrule.confirmation" -}}
+{{- $name := include "ferrule.changeName" . }}
+{{- ternary "true" $name (eq $name (toString .Values.allowServiceLoss)) }}
+{{- end -}}
+
 {{/* The name of the Secret, if the controller has the permissions to apply it. */}}
 {{- define "ferrule.objectsSecret" -}}
 {{- if and .Values.rbac.create (include "ferrule.objects" . | fromJsonArray) }}ferrule-objects{{ end }}

@@ -4,7 +4,7 @@
 {{- $controllerServiceAccountName := .Values.controller.serviceAccount.name | default $controllerName }}
 {{- $objects := include "ferrule.objects" . | fromJsonArray }}
 {{- /* Without any object the chart touches none: an upgrade that forgets the values must not delete the pools. */}}
-{{- if $objects }}
+{{- if or $objects .Values.allowServiceLoss }}
 # A Secret, because a BGPPeer may have a password.
 apiVersion: v1
 kind: Secret
@@ -13,8 +13,11 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
 data:
   objects.json: {{ dict "apiVersion" "v1" "kind" "List" "items" $objects | toJson | b64enc }}
-  # Always present: after a failed release, Helm would not remove the key.
-  allowServiceLoss: {{ .Values.allowServiceLoss | default false | toString | b64enc }}
+  # Always present: after a failed release, Helm would not remove a key.
+  allowServiceLoss: {{ include "ferrule.allowsLoss" . | b64enc }}
+  lastValue: {{ .Values.allowServiceLoss | default false | toString | b64enc }}
+  deployedValue: {{ include "ferrule.usedValues" . | fromJsonArray | last | b64enc }}
+  confirmation: {{ include "ferrule.confirmation" . | b64enc }}
 {{- end }}
 {{- if $objectsSecret }}
 ---

@@ -75,7 +75,7 @@ const servicesWithHostParts = (placed: readonly string[]): string[] =>
   placed.some((range) => familyOf(range) === 'IPv4') ? ['both-host'] : ['both-host', 'both-a']
 
 async function previewOf(site: PredictionSite, objects: readonly object[]) {
-  const args = ['apply', '-f', '-', '--dry-run', '-o', 'json']
+  const args = ['apply', '-f', '-', '--prune', '--dry-run', '-o', 'json']
   const { stdout, exitCode } = await site.ferrule(args, listText(objects))
   const preview: ApplyPreview = JSON.parse(stdout)
   assert.deepEqual(preview.problems, [])
@@ -147,9 +147,11 @@ async function compareWebhook(
   if (objects.length !== 1 || !isDeepStrictEqual(secrets[0], secrets[1])) return []
   const { verb, kind, name } = objects[0]!
   const object = [...after!, ...before!].find((it) => it.kind === kind && it.metadata.name === name)
+  // The annotation turns the rejection of a lost address into a warning.
+  const metadata = { ...object!.metadata, annotations: { 'ferrule.dev/change': 'confirmed' } }
   const warnings = await site.tryAtServer(
     verb === 'update' ? 'replace' : verb,
-    JSON.stringify(object),
+    JSON.stringify({ ...object, metadata }),
   )
   for (const loss of new Set(Object.values(WARNED))) {
     const losers = new Set(
@@ -157,7 +159,12 @@ async function compareWebhook(
     )
     const lines = warnings.split('\n').filter((line) => line.includes(`would lose ${loss}`))
     const named = new Set(lines.join().match(/shop\/[a-z-]+/g))
-    const unnamed = Number(/and (\d+) more/.exec(lines.join())?.[1] ?? 0)
+    // A creation has no stored object, so its warnings only count the Services.
+    const counts = verb === 'create' ? /(\d+) Services? would/g : /and (\d+) more/g
+    const unnamed = lines
+      .join()
+      .matchAll(counts)
+      .reduce((sum, [, count]) => sum + Number(count), 0)
     assert.ok(
       named.isSubsetOf(losers) && named.size + unnamed >= losers.size,
       `${loss}: ${warnings}`,

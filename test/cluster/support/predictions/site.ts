@@ -154,7 +154,7 @@ export async function openPredictionSite() {
       if (secrets !== written.secrets) await cluster.apply(secrets)
       const objects = listText(all.filter(({ kind }) => kind !== 'Secret'))
       const { failed, stderr } = await ferrule(
-        ['apply', '-f', '-', '--allow-service-loss'],
+        ['apply', '-f', '-', '--prune', '--allow-service-loss'],
         objects,
       )
       if (failed) throw new Error(stderr)
