@@ -14,6 +14,7 @@ import {
   NO_CLUSTER_FACTS,
   type WorldChange,
 } from '../reconciler/prediction/effects.ts'
+import { networkReportsIn } from '../report/reported-networks.ts'
 import { nodeFactsIn } from '../report/verdict/node-facts.ts'
 import { poolsThatMayMove, withComingNetworks } from '../webhook/coming-networks.ts'
 import { changeOfWorld, objectionTo, warningsOnLosses } from '../webhook/losses.ts'
@@ -25,7 +26,6 @@ import {
   withRejection,
   withWarnings,
 } from '../webhook/review.ts'
-import { networkReportsIn } from './network-reports.ts'
 import { listSpeakerReports } from './speaker-reports.ts'
 
 export interface LossReviewOptions {

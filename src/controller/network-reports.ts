@@ -1,6 +1,5 @@
 // Follows the networks that the speakers report, but only while a pool has `nodeNetwork`.
-import * as z from 'zod'
-import { ReportedNetwork } from '../api/status-kinds.ts'
+
 import { sameValue } from '../config/incremental/same.ts'
 import { readReports } from '../folder/status-folder.ts'
 import type { NetworkReports } from '../ipam/network-choice.ts'
@@ -8,6 +7,7 @@ import type { Client } from '../kube/client/client.ts'
 import { pathOf, RESOURCES } from '../kube/client/resources.ts'
 import { watchCollection } from '../kube/watch/collection.ts'
 import type { Log } from '../program/log.ts'
+import { networkReportIn, networkReportsIn } from '../report/reported-networks.ts'
 
 export interface NetworkWatchOptions {
   /** Undefined for a folder. */
@@ -19,18 +19,6 @@ export interface NetworkWatchOptions {
 }
 
 const FOLDER_EVERY_MS = 1_000
-
-/** A later version may add fields. */
-const NodeReport = z
-  .object({
-    status: z.object({ node: z.string(), networks: z.array(ReportedNetwork.strip()).optional() }),
-  })
-  .transform(({ status: { node, networks = [] } }) => [node, networks] as const)
-
-const reportIn = (state: unknown) => NodeReport.safeParse(state).data
-
-export const networkReportsIn = (states: readonly unknown[] = []): NetworkReports =>
-  new Map(states.map(reportIn).filter((report) => report !== undefined))
 
 export class NetworkWatch implements Disposable {
   readonly #options: NetworkWatchOptions
@@ -57,7 +45,7 @@ export class NetworkWatch implements Disposable {
     }
     if (client) {
       const selection = { path: pathOf(RESOURCES.ConfigurationState, { namespace }) }
-      const watched = { client, selection, signal, keep: reportIn, onRejected: fail }
+      const watched = { client, selection, signal, keep: networkReportIn, onRejected: fail }
       watchCollection({ ...watched, onChange: (kept) => take(new Map(kept.values())) }).catch(fail)
       return undefined
     }
