@@ -5115,6 +5115,11 @@ rules:
     resources: [secrets]
     resourceNames: [memberlist, metallb-webhook-cert]
     verbs: [create, patch]
+  # Marks a new installation, whose metrics show no names to clients without a token.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [ferrule-hide-names]
+    verbs: [create, patch]
   # Renews the webhook's keys. The controller reads the latest version and patches exactly that version, so
   # that only one of two controllers succeeds.
   - apiGroups: [""]

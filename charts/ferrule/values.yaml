@@ -65,7 +65,8 @@ tls:
 prometheus:
   # Port of the metrics over HTTPS. Clients need a token. 0 removes the port.
   metricsPort: 9120
-  # Port of the metrics over HTTP, without a token. 0 removes the port and the scrape annotations.
+  # Port of the metrics over HTTP, without a token. A new installation shows aliases for names
+  # there. 0 removes the port and the scrape annotations.
   plainMetricsPort: 7472
   # Annotate the Pods, so that a Prometheus without its operator finds them.
   scrapeAnnotations: true

@@ -31,6 +31,8 @@ interface RouteAccess {
 
 export interface AnswerRoute extends RouteAccess {
   readonly answer: (query: URLSearchParams) => HttpAnswer | Promise<HttpAnswer>
+  /** Replaces `answer` for clients in the network that have no token. */
+  readonly anonymous?: AnswerRoute['answer']
   /** Takes over the connection of a client that asks for it. Only for open routes. */
   readonly upgrade?: (socket: Duplex) => void
 }

@@ -96,7 +96,7 @@ export const prometheusSettings = settingGroup({
   }),
   plainMetricsPort: setting(portOrNone, {
     about:
-      'Port of the metrics over HTTP, without a token. 0 removes the port and the scrape annotations.',
+      'Port of the metrics over HTTP, without a token. A new installation shows aliases for names there. 0 removes the port and the scrape annotations.',
     initial: 7472,
     edits: [
       ...editsOfPort('--metrics-plain-port=', PLAIN),

@@ -2,8 +2,10 @@
 // says who may write; only the lists say that this process knows what the last leader wrote.
 import { hostname } from 'node:os'
 import type { AnswerRoute, HttpAnswer } from '../http/routes.ts'
+import { isStatus } from '../kube/client/api-error.ts'
 import type { Client } from '../kube/client/client.ts'
 import { CONTROLLER_LEASE } from '../kube/client/resources.ts'
+import { HIDE_NAMES_SECRET, hideNamesOfNewInstallation } from '../kube/hidden-names.ts'
 import { LEADER_PATH } from '../kube/lease/leader-watch.ts'
 import { type Lease, openLease, type TermLeases } from '../kube/lease/lease.ts'
 import type { Fence } from '../kube/write/write.ts'
@@ -59,6 +61,7 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
       name: CONTROLLER_LEASE,
       identity: podName || `${hostname()}-${process.pid}`,
       address: host && port && !once ? hostPort(host, port) : undefined,
+      beforeFirst: () => this.#hideNames(),
       onChange: (hasLease) => (hasLease ? void this.#beginTerm() : this.#report(false)),
       onError: (error) => log.error({ op: 'lease', error }, 'cannot read or renew the Lease'),
     })
@@ -88,6 +91,19 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     this.#isStopping = true
     return this.lease[Symbol.asyncDispose]()
+  }
+
+  /** Every release has left a Lease, so an installation without one is new. */
+  async #hideNames(): Promise<void> {
+    const { client, flags, log } = this.#options
+    try {
+      await hideNamesOfNewInstallation(client, flags.namespace)
+    } catch (error) {
+      // Old permissions or a policy would reject every attempt, and Services need their addresses.
+      if (!isStatus(error, 400, 403, 404, 422)) throw error
+      const message = `cannot create the Secret ${HIDE_NAMES_SECRET}; until you do, the metrics show names to clients without a token`
+      log.warn({ op: 'http', error }, message)
+    }
   }
 
   async #beginTerm(): Promise<void> {

@@ -11,7 +11,7 @@ import test from 'node:test'
 import { reply, startFakeApiServer } from '../../test/support/api-server/fake-api-server.ts'
 import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { freePort } from '../../test/support/harness/free-port.ts'
-import type { HttpRoute } from '../http/routes.ts'
+import type { HttpRoute, HttpRoutes } from '../http/routes.ts'
 import { openClient } from '../kube/client/client.ts'
 import { listeningFlags, sharedFlags } from '../program/component-flags.ts'
 import { onlyFlags, UsageError } from '../program/flags.ts'
@@ -19,13 +19,17 @@ import { openLog } from '../program/log.ts'
 import { type ComponentPages, componentRoutes, openListeners, tlsOf } from './listening.ts'
 
 const ROUTES = new Map<string, HttpRoute>([
-  ['/metrics', { answer: () => ({ text: 'm' }) }],
+  ['/metrics', { answer: () => ({ text: 'm' }), anonymous: () => ({ text: 'a' }) }],
   ['/plan.json', { answer: () => ({ text: 'p' }) }],
   ['/healthz', { isOpen: true, answer: () => ({ text: 'h' }) }],
 ])
 const FLAGS = { ...sharedFlags, ...listeningFlags }
 
-async function open(component: 'controller' | 'speaker' | 'of a folder', host = '') {
+async function open(
+  component: 'controller' | 'speaker' | 'of a folder',
+  host = '',
+  routes: HttpRoutes = ROUTES,
+) {
   const stack = new AsyncDisposableStack()
   const api = stack.use(await startFakeApiServer())
   api.intercept = ({ body }, response) => {
@@ -47,7 +51,7 @@ async function open(component: 'controller' | 'speaker' | 'of a folder', host = 
   const client = stack.use(openClient(openAccess(api.url)))
   const cluster =
     component === 'of a folder' ? undefined : { client, flags, tls: tlsOf(flags), component }
-  stack.use(await openListeners({ flags, routes: ROUTES, log: openLog('none'), cluster }))
+  stack.use(await openListeners({ flags, routes, log: openLog('none'), cluster }))
   return { ports, [Symbol.asyncDispose]: () => stack.disposeAsync() }
 }
 
@@ -160,6 +164,32 @@ test('/readyz says why the component is not ready, while /healthz still succeeds
   assert.deepEqual(await get('/readyz', pages), { status: 503, text: 'no pass yet\n' })
   assert.deepEqual(await get('/plan.json', pages), { status: 503, text: 'there is no plan yet\n' })
   assert.deepEqual(await get('/healthz', pages), { text: 'ok\n' })
+})
+
+test('no port tells a client without a token a name, but the local one', async () => {
+  const routes = componentRoutes({
+    ...PAGES,
+    metrics: { contentType: 'text/plain', text: async () => 'a{service="payroll"} 1\n' },
+    unready: () => 'waiting for payroll',
+    aliasKey: () => 'key',
+  })
+  await using opened = await open('speaker', '', routes)
+  const tells = async (name: keyof typeof opened.ports, path: string, token?: string) => {
+    const headers = token ? { authorization: `Bearer ${token}` } : {}
+    const at = { host: '127.0.0.1', port: opened.ports[name], path, headers, agent: false }
+    const sent = name === 'https' ? request({ ...at, rejectUnauthorized: false }) : requestPlain(at)
+    const [response] = await once(sent.end(), 'response')
+    return (await text(response)).includes('payroll')
+  }
+  for (const path of ['/metrics', '/readyz']) {
+    const told = [
+      await tells('plain', path),
+      await tells('https', path),
+      await tells('health', path),
+    ]
+    assert.deepEqual(told, [false, false, true], path)
+  }
+  assert.ok(await tells('https', '/metrics', 'yes'))
 })
 
 test('only the health pages need no token', () => {

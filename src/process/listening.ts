@@ -2,7 +2,7 @@
 // plain HTTP. In a cluster there are three, as in MetalLB:
 //
 //   --port                HTTPS   metrics and pages, for accounts that the API server allows
-//   --metrics-plain-port  HTTP    metrics, for everybody
+//   --metrics-plain-port  HTTP    metrics, for everybody; with aliases for names, unless the installation is older than that
 //   --health-probe-port   HTTP    metrics and pages, for requests from this machine
 //
 // Every port answers requests for health (`/healthz`, `/readyz`, `/livez`) from everybody.
@@ -13,6 +13,7 @@ import { openServer, type ServerOptions, type StatusServer } from '../http/serve
 import { sharedText } from '../http/shared-text.ts'
 import { reviewCaller } from '../kube/caller.ts'
 import type { Client } from '../kube/client/client.ts'
+import { withAliases } from '../metrics/aliases.ts'
 import type { Metrics } from '../metrics/record.ts'
 import { describe } from '../net/describe.ts'
 import type { listeningFlags } from '../program/component-flags.ts'
@@ -58,8 +59,7 @@ export async function openListeners(listening: OpenListenersOptions): Promise<As
   } else {
     const { metricsPlainPort, healthProbePort } = cluster.flags
     await openSecured(listening, cluster, stack, open)
-    // The status page names every object, so this open port does not serve it.
-    await open({ host: plainHost, port: metricsPlainPort, routes: metricsOf(routes) })
+    await open({ host: plainHost, port: metricsPlainPort, routes: forEverybody(routes) })
     // The kubelet probes the controller at its Pod's address. The speaker uses the node's network, where the kubelet
     // probes loopback.
     const host = cluster.component === 'speaker' ? LOOPBACK : ''
@@ -80,15 +80,22 @@ async function openSecured(
   const server = await open({
     host: flags.host,
     port: flags.port,
-    routes,
+    routes: new Map([...routes, ...[...forEverybody(routes)].filter(([, { isOpen }]) => isOpen)]),
     tls: { settings: tls, certificate: certificate.current },
     gate: callersOf(client, log).gate,
   })
   certificate.onChange((next) => server?.use(next))
 }
 
-const metricsOf = (routes: HttpRoutes): HttpRoutes =>
-  new Map([...routes].filter(([path, { isOpen }]) => isOpen || path === '/metrics'))
+/** The pages that a client in the network gets without a token. */
+function forEverybody(routes: HttpRoutes): HttpRoutes {
+  const pages = new Map<string, HttpRoute>()
+  for (const [path, route] of routes) {
+    if ('answer' in route && route.anonymous) pages.set(path, { ...route, answer: route.anonymous })
+    else if (route.isOpen) pages.set(path, route)
+  }
+  return pages
+}
 
 /** Accepts no client certificates: their authority is in the namespace kube-system, which Ferrule does not read. */
 function callersOf(client: Client, log: Log): TokenGate {
@@ -126,6 +133,8 @@ export function tlsOf(flags: {
 
 export interface ComponentPages {
   readonly metrics: Pick<Metrics, 'contentType' | 'text'>
+  /** The key for `withAliases`. Undefined: every client gets the names. */
+  readonly aliasKey?: () => string | undefined
   /** The reason why this process is not ready. Undefined when it is ready. */
   readonly unready: () => string | undefined
   /** The last plan as JSON. Undefined before the first plan. */
@@ -141,16 +150,32 @@ const JSON_TYPE = 'application/json'
 export function componentRoutes(pages: ComponentPages): HttpRoutes {
   const { metrics, unready, livez, status = [] } = pages
   const metricsText = sharedText(() => metrics.text())
+  const anonymousText = sharedText(async () => {
+    const text = await metricsText()
+    const key = pages.aliasKey?.()
+    return key === undefined ? text : withAliases(text, key)
+  })
   const plan = sharedText(pages.plan)
   return new Map<string, HttpRoute>([
     ...status,
     [
       '/metrics',
-      { answer: async () => ({ type: metrics.contentType, text: await metricsText() }) },
+      {
+        answer: async () => ({ type: metrics.contentType, text: await metricsText() }),
+        anonymous: async () => ({ type: metrics.contentType, text: await anonymousText() }),
+      },
     ],
     ['/plan.json', { answer: async () => planAnswer(await plan()) }],
     ['/healthz', { isOpen: true, answer: () => ({ text: 'ok\n' }) }],
-    ['/readyz', { isOpen: true, answer: () => readyAnswer(unready()) }],
+    [
+      '/readyz',
+      {
+        isOpen: true,
+        answer: () => readyAnswer(unready()),
+        // The reason may name objects and routers.
+        anonymous: () => readyAnswer(unready() && 'not ready; the status page says why'),
+      },
+    ],
     ...(livez ? [['/livez', livez] as const] : []),
   ])
 }

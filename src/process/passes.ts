@@ -6,6 +6,7 @@ import type { ConfigObjects } from '../config/objects.ts'
 import { type ObjectRef, type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import type { AnswerRoute, HttpRoutes } from '../http/routes.ts'
+import { HIDE_NAMES_SECRET } from '../kube/hidden-names.ts'
 import type { ObjectSource } from '../kube/source.ts'
 import type { Metrics } from '../metrics/record.ts'
 import { describe } from '../net/describe.ts'
@@ -208,6 +209,7 @@ export class Passes implements Disposable {
       metrics,
       livez,
       status,
+      aliasKey: () => this.#snapshot.secretNamed(HIDE_NAMES_SECRET)?.metadata.uid,
       unready: () => this.#unready(serving),
       plan: () => {
         const plans = components.map((component) => [component.name, component.plan()])

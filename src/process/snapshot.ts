@@ -250,6 +250,10 @@ export class WorldSnapshot {
     return !before || !object || !hasSameText(object as typeof before, before)
   }
 
+  secretNamed(name: string): ObjectsByKind['Secret'] | undefined {
+    return this.#all('Secret').get(keyInKind({ namespace: this.#options.namespace, name }))
+  }
+
   /** False for a configuration object with a mistake that was never accepted. */
   isInForce({ kind, name }: ObjectRef): boolean {
     const own = OWN_KINDS.find((ownKind) => ownKind === kind)

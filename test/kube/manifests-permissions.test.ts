@@ -69,6 +69,7 @@ const TABLE = [
   ['configmaps', `${NAMESPACE}/frr-startup`, '', ''],
   ['secrets', `${NAMESPACE}/password`, READ, READ],
   ['secrets', `${NAMESPACE}/memberlist`, 'list watch create patch', READ],
+  ['secrets', `${NAMESPACE}/ferrule-hide-names`, 'list watch create patch', READ],
   ['secrets', `${NAMESPACE}/metallb-webhook-cert`, 'get list watch create patch', READ],
   ['secrets', OTHER, '', ''],
   ['secrets', OF_FRR_K8S, READ, READ],

@@ -44,6 +44,12 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: { name: leaving, namespace: monitoring }
 `
+const POOL = `
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata: { name: payroll, namespace: metallb-system }
+spec: { addresses: [192.0.2.0/24] }
+`
 const NOTHING = { 'ca.crt': '', 'ca.key': '', 'tls.crt': '', 'tls.key': '' }
 const makeCertificate = () => renewCertificates(Date.now(), NOTHING, SERVED_AS)
 
@@ -183,6 +189,23 @@ suite('access to the metrics', { skip: await skipWithoutKube() }, () => {
     const at = `http://127.0.0.1:${ports.plain}`
     assert.equal((await fetch(`${at}/metrics`)).status, 200)
     assert.equal((await fetch(`${at}/plan.json`)).status, 404)
+  })
+
+  test('a new installation shows names only with a token, until its Secret is deleted', async () => {
+    await server.apply(POOL)
+    const plain = async () => await (await fetch(`http://127.0.0.1:${ports.plain}/metrics`)).text()
+    const named = 'metallb_allocator_addresses_total{pool="payroll"} 256'
+    const aliased = /^metallb_allocator_addresses_total\{pool="hidden-\w+"\} 256$/m
+    await eventually(async () => assert.match(await plain(), aliased))
+    assert.doesNotMatch(await plain(), /payroll/)
+    assert.ok((await ask('/metrics', await tokenOf('prometheus-k8s'))).text.includes(named))
+    await server.kubectl('delete', 'secret', 'ferrule-hide-names', '-n', 'metallb-system')
+    await eventually(async () => assert.ok((await plain()).includes(named)))
+    // An upgrade looks the same to a controller: a Lease, and no Secret.
+    controller.kill('SIGTERM')
+    await once(controller, 'exit')
+    await start()
+    await eventually(async () => assert.ok((await plain()).includes(named)))
   })
 
   test('the controller serves a new certificate without a restart', async () => {

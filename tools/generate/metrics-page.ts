@@ -64,7 +64,7 @@ export function renderMetrics(): string {
     '# Metrics',
     '',
     'This page lists every metric with its labels. Each controller and speaker serves its metrics at `/metrics`, in the',
-    'text format of Prometheus: on port 7472 to every client, and on port 9120 to clients with a token ([ports](../security.md#ports)).',
+    'text format of Prometheus: on port 7472 to every client, with [aliases for names](../security.md#names-in-metrics), and on port 9120 to clients with a token ([ports](../security.md#ports)).',
     '`manifests/monitoring` has [alerts and a dashboard](../alerts.md).',
     '',
     'Metrics that begin with `metallb_` have the same meaning as in MetalLB. The speaker also serves the metrics of BGP and',

@@ -90,6 +90,33 @@ test('one controller leads, renews and releases the Lease; then the other one le
   assert.equal(holder(server), 'b')
 })
 
+test('only the very first Lease waits for `beforeFirst`, which is tried until it succeeds', async () => {
+  await using server = await startFakeApiServer()
+  using client = openClient(openAccess(server.url))
+  const calls: string[] = []
+  const open = (identity: string) =>
+    openLease({
+      client,
+      namespace: 'metallb-system',
+      name: 'controller',
+      identity,
+      times: PATIENT,
+      beforeFirst: async () => {
+        calls.push(`${identity} ${holder(server)}`)
+        if (calls.length === 1) throw new Error('no answer')
+      },
+      onChange: () => {},
+      onError: () => {},
+    })
+  for (const identity of ['a', 'b']) {
+    await using lease = open(identity)
+    await eventually(() => assert.ok(lease.isLeading))
+    server.remove(PATH)
+    await eventually(() => assert.equal(holder(server), identity))
+  }
+  assert.deepEqual(calls, ['a undefined', 'a undefined'])
+})
+
 test('a leader that cannot renew stops before another one may start, and reports it once', async (t) => {
   const clock = electionClock(t)
   await using server = await startFakeApiServer()

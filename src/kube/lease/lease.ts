@@ -36,6 +36,8 @@ export interface LeaseOptions {
   readonly times?: ElectionTimes
   /** `host:port` at which a stand-by can ask this process for `answerStandBy`. Without it no stand-by watches. */
   readonly address?: string | undefined
+  /** Runs before the first Lease of an installation is created, until it succeeds. */
+  readonly beforeFirst?: () => Promise<void>
   /** Called whenever `isLeading` changes, also for a moment. */
   readonly onChange: (isLeading: boolean) => void
   /** The Lease cannot be read or written. Called once until it can. */
@@ -71,6 +73,8 @@ export class Lease implements Fence, AsyncDisposable {
   #state: Election
   #checking: NodeJS.Timeout | undefined
   #isReported = false
+  /** `beforeFirst`, until it has run or a Lease has shown that it is too late. */
+  #beforeFirst: LeaseOptions['beforeFirst']
   /** The Lease as it was last read or written. A write keeps the labels and annotations of others. */
   #lease: LeaseObject | undefined
   /** The version before `#lease`, and that version at the beginning of the term. */
@@ -87,6 +91,7 @@ export class Lease implements Fence, AsyncDisposable {
   constructor(options: LeaseOptions) {
     const { identity, times = ELECTION_TIMES } = options
     this.#options = options
+    this.#beforeFirst = options.beforeFirst
     this.#state = { identity, times }
     this.#running = this.#run()
   }
@@ -251,6 +256,8 @@ export class Lease implements Fence, AsyncDisposable {
     } catch (error) {
       if (!isStatus(error, 404)) throw error
       this.#lease = undefined
+      await this.#beforeFirst?.()
+      this.#beforeFirst = undefined
       return { kind: 'read' }
     }
   }
@@ -303,6 +310,7 @@ export class Lease implements Fence, AsyncDisposable {
   }
 
   #note(lease: LeaseObject): CurrentLease {
+    this.#beforeFirst = undefined
     this.#before = this.#lease?.spec
     this.#lease = lease
     const { metadata, spec = {} } = lease
