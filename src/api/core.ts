@@ -173,16 +173,21 @@ export const serviceSchema = z
     ),
   })
   .transform((service) => {
-    const { type, loadBalancerClass, externalIPs } = service.spec
+    const { type, loadBalancerClass, externalIPs, clusterIP, clusterIPs } = service.spec
     if (type === 'LoadBalancer') return service
-    // Most Services get no address. Ferrule only needs to know whether it has to take one back.
+    // Most Services get no address. Ferrule only needs to know whether it has to take one back, and their ClusterIPs.
+    const kept = { type, loadBalancerClass, clusterIP, clusterIPs }
     return {
       ...service,
       metadata: { ...service.metadata, labels: {} },
-      spec: { ...NO_SPEC, type, loadBalancerClass, ...(externalIPs && { externalIPs }) },
+      spec: { ...NO_SPEC, ...kept, ...(externalIPs && { externalIPs }) },
     }
   })
 export type Service = z.output<typeof serviceSchema>
+
+/** An old file has only the first of the two fields. */
+export const clusterIPsOf = ({ spec }: Service): readonly string[] =>
+  spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP].filter(Boolean)
 
 /** True if each node sends traffic of the Service only to its own Pods. */
 export const isLocalOnly = (spec: Service['spec']): boolean =>

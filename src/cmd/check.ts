@@ -35,7 +35,7 @@ import { RUNNING_FLAGS_HELP } from '../program/component-flags.ts'
 import { booleanFlag, type FlagValues, onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { oneLine, print, warn } from '../program/print.ts'
-import { planController } from '../reconciler/controller/plan.ts'
+import { nodeReportsIn, planController } from '../reconciler/controller/plan.ts'
 import { mergeRemarks, remarksOnSetUp } from '../report/remarks/set-up.ts'
 import { readStates } from '../report/reported-states.ts'
 
@@ -143,7 +143,7 @@ async function findingsIn(reader: ObjectReader, flags: FlagValues<typeof FLAGS>)
   const problems = read.problems.filter((some) => !isUnread(some) || some.name !== 'endpointslices')
   snapshot.update(read.changes, problems)
   const world = snapshot.world(Date.now())
-  const { decisions } = planController(world)
+  const { decisions } = planController(world, { reports: nodeReportsIn(read.states) })
   const findings = [
     ...problemsWithNodes(world, world.nodes.keys()),
     ...(await problemsOfTexts(writtenTexts(snapshot.admissionContext().objects), world)),

@@ -74,7 +74,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
   await using watch = await openClusterWatch(flags, opened, log)
   await using history = leads ? await openHistory(flags, { opened, watch, log }) : undefined
-  using networks = new NetworkWatch({ ...flags, client, log })
+  using networks = leads ? await NetworkWatch.open({ ...flags, client, log }) : undefined
   const conditions = client && (flags.serviceConditions ? 'write' : 'remove')
   const controller = ledBy(
     leadership,

@@ -36,7 +36,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   await using speaker = await openSpeaker({ flags, node, opened, log, metrics, signal })
   // With `--once` no later pass would move the address.
   const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
-  using networks = new NetworkWatch({ ...flags, log })
+  using networks = await NetworkWatch.open({ ...flags, log })
   const edges = { source, log, metrics, networks }
   const controller = new Controller({ ...edges, hasSpeaker: true, gracePeriodMs })
   const components = [controller, speaker.component]

@@ -3,8 +3,9 @@ import { problemsOfController } from '../config/concerned.ts'
 import { memoize } from '../config/incremental/memoize.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
+import { decisionAt, type ServiceDecision } from '../ipam/decision.ts'
+import { RecentGifts } from '../ipam/gifts.ts'
 import { GracePeriods } from '../ipam/grace-periods.ts'
-import { LastAddresses } from '../ipam/last-addresses.ts'
 import { Retention } from '../ipam/retention.ts'
 import { type ObjectSource, STATUS_REFUSED } from '../kube/source.ts'
 import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'
@@ -49,7 +50,7 @@ export interface ControllerEdges {
   readonly conditions?: 'write' | 'remove' | undefined
   readonly cluster?: Pick<ClusterWatch, 'follow' | 'onChange' | 'status' | 'verdicts'> | undefined
   readonly history?: Pick<ClusterWatch, 'follow'> | undefined
-  readonly networks?: Pick<NetworkWatch, 'follow' | typeof Symbol.dispose>
+  readonly networks?: Pick<NetworkWatch, 'onChange' | 'reports' | 'isElected'> | undefined
 }
 
 /** A timer cannot wait for more than 24 days, and does not follow the clock of the day. */
@@ -59,11 +60,15 @@ export class Controller implements ProcessComponent {
   readonly name = 'controller'
   readonly #edges: ControllerEdges
   readonly #memo = new ControllerMemo()
-  readonly #last = new LastAddresses()
+  #gifts = new RecentGifts()
   readonly #retention = new Retention()
   readonly #networkRemarks = memoize(
-    (config: World['config'], nodes: World['nodes'], namespace: string) =>
-      remarksOnNetwork({ config, nodes, namespace }, [], []),
+    (
+      config: World['config'],
+      nodes: World['nodes'],
+      namespace: string,
+      holders: readonly ServiceDecision[],
+    ) => remarksOnNetwork({ config, nodes, namespace }, [], holders),
   )
   #grace: GracePeriods
   #conditions = new ServiceConditions()
@@ -91,7 +96,7 @@ export class Controller implements ProcessComponent {
     this.#previous = {
       decisions: this.#plan?.decisions.filter(({ fresh }) => fresh.length > 0) ?? [],
     }
-    this.#last.forgetTimes()
+    this.#gifts = new RecentGifts()
     this.#conditions = new ServiceConditions()
     this.#areConditionsGone = false
     this.#grace = new GracePeriods(this.#edges.gracePeriodMs ?? 0)
@@ -99,6 +104,7 @@ export class Controller implements ProcessComponent {
 
   onChange(dirty: () => void): void {
     this.#dirty = dirty
+    this.#edges.networks?.onChange(dirty)
     this.#edges.cluster?.onChange(dirty)
   }
 
@@ -130,14 +136,15 @@ export class Controller implements ProcessComponent {
   }
 
   async pass(world: World): Promise<void> {
-    const { source, metrics, hasSpeaker } = this.#edges
+    const { source, metrics, hasSpeaker, networks } = this.#edges
     const plan = planController(world, {
       previous: this.#previous,
       memo: this.#memo,
-      last: this.#last,
+      gifts: this.#gifts,
       grace: this.#grace,
       retention: this.#retention,
-      reports: this.#networkReportsFor(world),
+      reports: networks?.reports,
+      isElected: networks?.isElected,
     })
     const { writes, dueAt } = this.#writesOf(world, plan)
     const waits = [dueAt, this.#grace.dueAt, this.#retention.dueAt].flatMap((at) =>
@@ -152,7 +159,7 @@ export class Controller implements ProcessComponent {
     this.#edges.history?.follow(world, plan)
     this.#recordEvents(world, previous, plan)
     this.#recordRejections(world)
-    this.#warn(world)
+    this.#warn(world, plan)
     this.#report(world)
     source.writes.setPools(plan.pools)
     source.writes.setServices(writes)
@@ -160,13 +167,6 @@ export class Controller implements ProcessComponent {
     // The queue repeats the write. The failed pass puts it into the log, the metrics and the status page.
     const failure = source.writes.controller.failure()
     if (failure) throw failure
-  }
-
-  #networkReportsFor({ config }: World): PreviousPass['reports'] {
-    const { networks } = this.#edges
-    if (config.pools.some(({ nodeNetwork }) => nodeNetwork)) return networks?.follow(this.#dirty)
-    networks?.[Symbol.dispose]()
-    return undefined
   }
 
   #writesOf(world: World, plan: ControllerPlan): ConditionWrites {
@@ -202,9 +202,10 @@ export class Controller implements ProcessComponent {
   }
 
   /** Only the controller reports them, so that they appear once. */
-  #warn({ remarks, config, nodes, namespace }: World): void {
+  #warn({ remarks, config, nodes, namespace }: World, { decisions }: ControllerPlan): void {
     const known = new Set(this.#warnings.map(printProblem))
-    const all = [...(remarks?.() ?? []), ...this.#networkRemarks(config, nodes, namespace)]
+    const holders = this.#memo.usersOfMachines.flatMap((key) => decisionAt(decisions, key) ?? [])
+    const all = [...(remarks?.() ?? []), ...this.#networkRemarks(config, nodes, namespace, holders)]
     this.#warnings = all.filter(({ severity }) => severity === 'warning')
     for (const warning of this.#warnings.map(printProblem)) {
       if (!known.has(warning)) this.#edges.log.warn({ op: 'config', event: 'warning' }, warning)

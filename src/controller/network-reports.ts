@@ -1,13 +1,15 @@
-// Follows the networks that the speakers report, but only while a pool has `nodeNetwork`.
-
+// Follows what the speakers know about addresses: the networks and gateways of their nodes, the machines that answer for an
+// address, and the Services that they are elected for on layer 2.
+import * as z from 'zod'
+import { ReportedConflict, ReportedNetwork } from '../api/status-kinds.ts'
 import { sameValue } from '../config/incremental/same.ts'
-import { readReports } from '../folder/status-folder.ts'
-import type { NetworkReports } from '../ipam/network-choice.ts'
+import { ReportFiles } from '../folder/report-files.ts'
 import type { Client } from '../kube/client/client.ts'
 import { pathOf, RESOURCES } from '../kube/client/resources.ts'
+import { claimIn, type ServiceReport } from '../kube/cluster/service-reports.ts'
 import { watchCollection } from '../kube/watch/collection.ts'
 import type { Log } from '../program/log.ts'
-import { networkReportIn, networkReportsIn } from '../report/reported-networks.ts'
+import type { NodeReports } from '../reconciler/controller/plan.ts'
 
 export interface NetworkWatchOptions {
   /** Undefined for a folder. */
@@ -20,45 +22,117 @@ export interface NetworkWatchOptions {
 
 const FOLDER_EVERY_MS = 1_000
 
+/** A controller that starts waits so long for the reports. A slow list must not keep Services from their addresses. */
+const FIRST_LIST_MS = 1_000
+
+const texts = z.array(z.string()).optional()
+const conflict = ReportedConflict.pick({
+  address: true,
+  mac: true,
+  isSilent: true,
+  isSpeaker: true,
+})
+
+/** A later version may add fields. */
+const NodeState = z
+  .object({
+    status: z.object({
+      node: z.string(),
+      networks: z.array(ReportedNetwork.strip()).optional(),
+      subnets: texts,
+      gateways: texts,
+      conflicts: z.array(conflict.strip()).optional(),
+    }),
+  })
+  .transform(({ status: { node, ...report } }) => [node, report] as const)
+
+const reportIn = (state: unknown) => NodeState.safeParse(state).data
+
 export class NetworkWatch implements Disposable {
   readonly #options: NetworkWatchOptions
-  #stop: AbortController | undefined
-  #reports: NetworkReports | undefined
+  readonly #stop = new AbortController()
+  #reports: NodeReports | undefined
+  /** The keys of the Services with a ServiceL2Status. Undefined until the first question. */
+  #elected: ReadonlySet<string> | undefined
+  #onChange = (): void => {}
+  /** False while no pass has asked about an election since the last change. Then the next one needs no pass either. */
+  #isAsked = false
 
   constructor(options: NetworkWatchOptions) {
     this.#options = options
   }
 
-  /** Begins to watch if it does not yet. Undefined until all reports are read. */
-  follow(onChange: () => void): NetworkReports | undefined {
-    if (this.#stop) return this.#reports
-    const { client, objects, namespace, log } = this.#options
-    const { signal } = (this.#stop = new AbortController())
-    const take = (reports: NetworkReports | undefined) => {
-      if (signal.aborted || sameValue(reports, this.#reports)) return
-      this.#reports = reports
-      onChange()
+  /** Undefined until all reports are read, and while they cannot be read. */
+  get reports(): NodeReports | undefined {
+    return this.#reports
+  }
+
+  /** Resolves when `reports` are read, or have failed or taken too long. Without them a Service could get a gateway's address. */
+  static async open(options: NetworkWatchOptions): Promise<NetworkWatch> {
+    const watch = new NetworkWatch(options)
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const timer = setTimeout(resolve, FIRST_LIST_MS)
+    watch.#watch('ConfigurationState', reportIn, (kept) => {
+      const reports = kept && new Map(kept)
+      resolve()
+      if (sameValue(reports, watch.#reports)) return
+      watch.#reports = reports
+      watch.#onChange()
+    })
+    await promise
+    clearTimeout(timer)
+    return watch
+  }
+
+  onChange(dirty: () => void): void {
+    this.#onChange = dirty
+  }
+
+  /** The first question begins the watch, so a controller that gives no new address on layer 2 has none. */
+  readonly isElected = (key: string): boolean => {
+    if (!this.#elected) {
+      this.#elected = new Set()
+      const serviceOf = (status: unknown) => claimIn(status as ServiceReport)?.service
+      this.#watch('ServiceL2Status', serviceOf, (kept) => {
+        this.#elected = new Set(kept)
+        if (this.#isAsked) this.#onChange()
+        this.#isAsked = false
+      })
     }
+    this.#isAsked = true
+    return this.#elected.has(key)
+  };
+
+  [Symbol.dispose](): void {
+    this.#stop.abort()
+  }
+
+  /** `take` gets undefined when the objects cannot be read. */
+  #watch<Kept>(
+    kind: 'ConfigurationState' | 'ServiceL2Status',
+    keep: (object: unknown) => Kept | undefined,
+    take: (kept: Iterable<Kept> | undefined) => void,
+  ): void {
+    const { client, objects, namespace, log } = this.#options
+    const { signal } = this.#stop
     const fail = (error: unknown) => {
-      log.warn({ op: 'nodeNetwork', error }, "cannot read the nodes' networks; no pool moves")
+      const effect = "no pool follows the nodes' network, and a Service may get a router's address"
+      log.warn({ op: 'nodeNetwork', error }, `cannot read the speakers' ${kind} objects; ${effect}`)
       take(undefined)
     }
     if (client) {
-      const selection = { path: pathOf(RESOURCES.ConfigurationState, { namespace }) }
-      const watched = { client, selection, signal, keep: networkReportIn, onRejected: fail }
-      watchCollection({ ...watched, onChange: (kept) => take(new Map(kept.values())) }).catch(fail)
-      return undefined
+      const selection = { path: pathOf(RESOURCES[kind], { namespace }) }
+      const watched = { client, selection, signal, keep, onRejected: fail }
+      watchCollection({ ...watched, onChange: (kept) => take(kept.values()) }).catch(fail)
+      return
     }
+    const files = new ReportFiles(objects, kind, keep)
     const read = async () => {
-      take(networkReportsIn(readReports(objects, 'ConfigurationState', 'node:')))
+      const kept = files.readIfChanged()
+      if (kept) take(kept)
     }
+    read().catch(fail)
     const timer = setInterval(() => read().catch(fail), FOLDER_EVERY_MS).unref()
     signal.addEventListener('abort', () => clearInterval(timer))
-    return undefined
-  }
-
-  [Symbol.dispose](): void {
-    this.#stop?.abort()
-    this.#stop = this.#reports = undefined
   }
 }

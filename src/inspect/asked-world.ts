@@ -15,6 +15,7 @@ import { oneLine, warn } from '../program/print.ts'
 import { someNames } from '../program/words.ts'
 import {
   type ControllerPlan,
+  nodeReportsIn,
   planController,
   withAddressesGiven,
 } from '../reconciler/controller/plan.ts'
@@ -85,7 +86,7 @@ export function buildWorld(
   }
   snapshot.update(changes, problems)
   const world = snapshot.world(Date.now())
-  const allocation = planController(world)
+  const allocation = planController(world, { reports: nodeReportsIn(states) })
   const unread = problems.filter(isUnread)
   const withAddresses = isLive ? world : withAddressesGiven(world, allocation)
   return { allocation, unread, world: withAddresses, speakers, states, running }

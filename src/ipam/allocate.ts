@@ -13,8 +13,11 @@ import {
   findFree,
   findShared,
   findSharingConflict,
+  findUnused,
+  isInUse,
   usersOf,
 } from './ledger.ts'
+import { exceedsLimit } from './namespace-limit.ts'
 import {
   type PoolIndex,
   type PoolMisfit,
@@ -33,7 +36,13 @@ import {
   printFamilies,
   sameFamilies,
 } from './request.ts'
-import type { OwnAddresses, SetAside } from './set-aside.ts'
+import {
+  lostListOf,
+  OF_ANY_NAMESPACE,
+  OF_NO_NAMESPACE,
+  type OwnAddresses,
+  type SetAside,
+} from './set-aside.ts'
 
 /** Why a pool gives no new address, while its Services keep theirs. */
 type PoolClosure = 'poolDeleted' | 'poolDisabled' | 'tooManyAddresses'
@@ -49,6 +58,7 @@ export type PoolReason =
   | 'exhausted'
   | 'tooFewAddresses'
   | 'onlySetAside'
+  | 'namespaceLimit'
   | 'reservationInUse'
   | 'allExcluded'
   | 'onlyOneFamily'
@@ -56,7 +66,7 @@ export type PoolReason =
 export interface ConsideredPool {
   readonly pool: string
   readonly because: PoolReason
-  /** The pool has no free address, and this keeps the Service from sharing one. */
+  /** The pool has no free address, and this keeps the Service from sharing one, or from taking an unused one. */
   readonly detail?: string
 }
 
@@ -69,6 +79,8 @@ export interface Allocation {
   readonly pool: string
   /** IPv4 first. */
   readonly addresses: readonly Address[]
+  /** Pools that are pinned to the Service, come before this one, and are full. */
+  readonly passedOver?: readonly ConsideredPool[]
 }
 
 export const isAllocation = (answer: Allocation | AllocationRejection): answer is Allocation =>
@@ -141,7 +153,16 @@ function takeWanted(
     const detail = `${list} belongs to pool "${owner}", the annotation says "${request.pool}"`
     return reject('otherPool', detail)
   }
-  return allocateExactly(inventory, request, wanted, held)
+  const answer = allocateExactly(inventory, request, wanted, held)
+  if (!isAllocation(answer)) return answer
+  const { index, ledger, aside } = inventory
+  const pool = index.byName.get(answer.pool)!
+  for (const at of withoutAddresses(wanted, held)) {
+    const guard = aside.whyGuarded(at, request, usersOf(ledger, at))
+    const [other] = guard ? findUnguarded(inventory, pool, at.family, request) : []
+    if (guard && other) return { ...guard, considered: [] }
+  }
+  return answer
 }
 
 /** Exactly these addresses, or the reason why the Service cannot have them. */
@@ -168,10 +189,12 @@ export function allocateExactly(
     const conflict = findConflict(ledger, at, request)
     if (conflict) return { ...addressInUse(conflict), subject: list, considered: [] }
   }
+  if (exceedsLimit(inventory, pool, request, missing))
+    return reject('namespaceLimit', `pool "${pool.name}" holds ${list}`)
   return { pool: pool.name, addresses }
 }
 
-/** The addresses that the Service had before, if it may have them as new ones. */
+/** The addresses that the last plan gave the Service, if it may still have them as new ones. */
 export function allocateAgain(
   inventory: AddressInventory,
   request: AddressRequest,
@@ -227,7 +250,7 @@ function fromOwnPool(
   const what = `${list}, ${isReserved ? 'reserved' : 'retained'} for it in`
   const answer = fromPool(inventory, request, families, pool, what)
   // A Service waits for its reservation, and for a deleted pool: Helm creates the Service again before its pool.
-  if (isReserved || inventory.deletedPools.has(pool.name)) return answer
+  if (isReserved || (pool.retainFor && inventory.deletedPools.has(pool.name))) return answer
   const hasOwn =
     isAllocation(answer) && withoutAddresses(addresses, answer.addresses).length < addresses.length
   return hasOwn ? answer : undefined
@@ -269,7 +292,7 @@ function fromAnyPool(
     sharers.filter((sharer) => !sharer.pinned),
   ]) {
     const best = bestOf(inventory, request, families, group)
-    if (isAllocation(best)) return best
+    if (isAllocation(best)) return withPassedOver(inventory, request, families, best)
     considered.push(...best.considered)
   }
   for (const pool of inventory.index.byName.values()) {
@@ -286,16 +309,44 @@ function fromAnyPool(
   return reject('noPoolFits', '', considered)
 }
 
+const IS_FULL: ReadonlySet<PoolReason> = new Set([
+  'exhausted',
+  'onlySetAside',
+  'tooFewAddresses',
+  'namespaceLimit',
+])
+
+/** The pools that are pinned to the Service, and that it prefers to `pool`. */
+export const poolsBefore = (index: PoolIndex, pool: Pool, request: AddressRequest): Pool[] =>
+  index.automatic.filter(
+    (other) => priorityOfPool(other) < priorityOfPool(pool) && !whyPoolRejects(other, request),
+  )
+
+/** The later pool may be a public one, so the team must learn that its own pool is full. */
+function withPassedOver(
+  inventory: AddressInventory,
+  request: AddressRequest,
+  families: Families,
+  answer: Allocation,
+): Allocation {
+  const { index } = inventory
+  const passedOver = poolsBefore(index, index.byName.get(answer.pool)!, request)
+    .map((pool) => bestOf(inventory, request, families, [pool]))
+    .flatMap((best) => (isAllocation(best) ? [] : best.considered))
+    .filter(({ because }) => IS_FULL.has(because))
+  return passedOver.length > 0 ? { ...answer, passedOver } : answer
+}
+
 /** Among pools of equal priority, puts those first where the Service can share an address in use. */
 function sharersFirst(
   { ledger }: AddressInventory,
-  { terms }: AddressRequest,
+  request: AddressRequest,
   families: Families,
   pools: readonly Pool[],
 ): readonly Pool[] {
-  if (terms.sharing === '') return pools
+  if (request.terms.sharing === '') return pools
   const joins = (pool: Pool) =>
-    families.some((family) => findShared(ledger, pool, family, terms)) ? 0 : 1
+    families.some((family) => findShared(ledger, { pool, family }, request)) ? 0 : 1
   const ranked = pools.map((pool) => ({ pool, priority: priorityOfPool(pool), joins: joins(pool) }))
   return ranked.sort((a, b) => a.priority - b.priority || a.joins - b.joins).map(({ pool }) => pool)
 }
@@ -319,11 +370,9 @@ function bestOf(
     if (addresses.length === families.length * request.count) return { pool: pool.name, addresses }
     const because = whyMissing(inventory, pool, families, addresses, request)
     const isFull = because === 'exhausted' || because === 'onlySetAside'
-    const [conflict] = families
+    const [detail] = families
       .filter((family) => isFull && ofFamily(addresses, family).length === 0)
-      .flatMap((family) => findSharingConflict(inventory.ledger, pool, family, request) ?? [])
-    const detail =
-      conflict && `it cannot share ${conflict.address.text} with ${conflict.with}: ${conflict.why}`
+      .flatMap((family) => whyNoneLeft(inventory, pool, family, request) ?? [])
     considered.push({ pool: pool.name, because, ...(detail && { detail }) })
     const only = addresses[0]
     if (!only) continue
@@ -332,6 +381,21 @@ function bestOf(
   }
   const single = request.policy === 'PreferDualStack' ? (primary ?? secondary) : undefined
   return single ?? reject('noPoolFits', '', considered)
+}
+
+/** A full pool may still have an address that the user expects the Service to get. */
+function whyNoneLeft(
+  { ledger, aside }: AddressInventory,
+  pool: Pool,
+  family: Family,
+  request: AddressRequest,
+): string | undefined {
+  const conflict = findSharingConflict(ledger, pool, family, request)
+  if (conflict)
+    return `it cannot share ${conflict.address.text} with ${conflict.with}: ${conflict.why}`
+  const unused = aside.in(pool).foreign.find((at) => at.family === family && !isInUse(ledger, at))
+  const cause = unused && aside.whyNot(unused, request)
+  return cause?.because === 'addressOfNetwork' ? `it leaves out ${cause.detail}` : undefined
 }
 
 function whyClosed(
@@ -352,24 +416,70 @@ function fill(
   request: AddressRequest,
   held: readonly Address[] = [],
 ): Address[] {
-  const { ledger, aside } = inventory
-  const { count, terms } = request
+  const all = fillWithoutLimit(inventory, pool, family, request, held)
+  return exceedsLimit(inventory, pool, request, withoutAddresses(all, held)) ? [] : all
+}
+
+function fillWithoutLimit(
+  inventory: AddressInventory,
+  pool: Pool,
+  family: Family,
+  request: AddressRequest,
+  held: readonly Address[] = [],
+): Address[] {
+  const { index, ledger, aside } = inventory
+  const { count } = request
   const kept = ofFamily(held, family)
   if (kept.length === count) return kept
   if (whyClosed(inventory, pool, request)) return []
   const { addresses: own, isReserved } = ownIn(inventory, pool, family, request)
-  const shared = isReserved ? undefined : findShared(ledger, pool, family, terms)
-  const found = [
-    ...own.filter((at) => !findConflict(ledger, at, request) && !aside.whyNot(at, request)),
-    ...(shared ? [shared] : isReserved ? [] : findFree(ledger, pool, family, count)),
-  ]
-  const all = [...kept, ...withoutAddresses(found, kept)]
+  const found = own.filter((at) => !findConflict(ledger, at, request) && !aside.whyNot(at, request))
+  if (!isReserved) {
+    // A Service that names a pool with a single address has named that address.
+    const crossesNamespaces = request.pool !== '' && index.capacity.get(pool.name)![family] === 1n
+    const shared = findShared(ledger, { pool, family }, request, { crossesNamespaces })
+    found.push(...(shared ? [shared] : findAvailable(inventory, pool, family, request)))
+  }
+  const all = [...new Map([...kept, ...found].map((at) => [at.text, at])).values()]
   return all.length < count ? [] : all.slice(0, count)
+}
+
+/** Unused addresses, the best first. At least as many as the Service asks for, if the pool has them. */
+export const findAvailable = (
+  inventory: Pick<AddressInventory, 'ledger' | 'aside'>,
+  pool: Pool,
+  family: Family,
+  request: AddressRequest,
+): Address[] => [
+  ...findUnguarded(inventory, pool, family, request),
+  ...findLost(inventory, { pool, family, namespace: OF_ANY_NAMESPACE }, request.count),
+]
+
+/** The addresses that nobody has lost come first, then those that are lost for over a day, then those of the Service's namespace. */
+const findUnguarded = (
+  inventory: Pick<AddressInventory, 'ledger' | 'aside'>,
+  pool: Pool,
+  family: Family,
+  { count, namespace }: AddressRequest,
+): Address[] => [
+  ...findFree(inventory.ledger, pool, family, count),
+  ...findLost(inventory, { pool, family, namespace: OF_NO_NAMESPACE }, count),
+  ...findLost(inventory, { pool, family, namespace }, count),
+]
+
+function findLost(
+  { ledger, aside }: Pick<AddressInventory, 'ledger' | 'aside'>,
+  { pool, family, namespace }: { pool: Pool; family: Family; namespace: string },
+  count: number,
+): Address[] {
+  const name = lostListOf(family, namespace)
+  const list = aside.in(pool).lost.get(name)
+  return list ? findUnused(ledger, { search: `${pool.name} ${name}`, list }, count) : []
 }
 
 /** A reservation with addresses of one family leaves the other family open. */
 function ownIn({ aside }: AddressInventory, pool: Pool, family: Family, request: AddressRequest) {
-  const own = aside.ownOf(request)
+  const own = aside.ownOf({ ...request, pool: pool.name })
   if (own?.pool !== pool) return { addresses: [], isReserved: false }
   const isReserved = ofFamily(own.reserved, family).length > 0
   return { addresses: ofFamily(own.addresses, family), isReserved }
@@ -390,6 +500,8 @@ function whyMissing(
   if (!(request.policy === 'PreferDualStack' ? missing.some(has) : missing.every(has)))
     return families.length === 2 && families.some(has) ? 'onlyOneFamily' : 'noSuchFamily'
   if (missing.some((family) => awaitsNetwork(pool, family))) return 'networkUnknown'
+  if (missing.some((family) => fillWithoutLimit(inventory, pool, family, request).length > 0))
+    return 'namespaceLimit'
   if (missing.some((family) => ownIn(inventory, pool, family, request).isReserved))
     return 'reservationInUse'
   const { index, ledger, aside } = inventory

@@ -7,7 +7,7 @@ import type { AddressLoss } from './address-state.ts'
 import type { ConsideredPool } from './allocate.ts'
 import { type AddressCause, type ControllerReason, controllerSentence } from './reasons.ts'
 import { type AddressRequest, isMetBy } from './request.ts'
-import { printSharingTerms } from './sharing.ts'
+import { digestOfTerms } from './sharing.ts'
 
 export interface ExplainedReason {
   readonly because: ControllerReason
@@ -34,9 +34,11 @@ export interface ServiceDecision extends Partial<ExplainedReason> {
   readonly considered: readonly ConsideredPool[]
   /** Addresses in its status that the Service loses. */
   readonly lost?: ExplainedReason & { readonly addresses: readonly string[] }
+  /** With new addresses: the pools that are meant for the Service and are full, so that it has taken a later one. */
+  readonly passedOver?: readonly ConsideredPool[]
   /** How the addresses that it keeps contradict a reservation. */
   readonly mismatch?: string
-  /** Its sharing terms as text. Equal texts mean that nothing about sharing changed. */
+  /** Equal texts mean that nothing about sharing changed. Empty for a Service that shares with no other. */
   readonly terms: string
   /** Its annotations with the deprecated prefix. */
   readonly deprecated: readonly string[]
@@ -69,16 +71,23 @@ export function wholeSentence({
   considered,
 }: Pick<ServiceDecision, 'because' | 'sentence' | 'considered'>): string {
   if (because !== 'noPoolFits' || considered.length === 0) return sentence
+  return `${sentence} (${printConsidered(considered)})`
+}
+
+export function printConsidered(considered: readonly ConsideredPool[]): string {
   const some = considered.slice(0, CONSIDERED_MAX)
   const list = some.map((pool) => `pool "${pool.pool}": ${poolSentence(pool)}`)
   const more =
     considered.length > CONSIDERED_MAX ? `; and ${considered.length - CONSIDERED_MAX} more` : ''
-  return `${sentence} (${list.join('; ')}${more})`
+  return list.join('; ') + more
 }
 
 /** Differs between a deleted Service and a new one with the same name. */
 export const identityOf = ({ metadata }: Service): string =>
   metadata.uid ?? `${metadata.namespace}/${metadata.name}`
+
+export const termsOfDecision = ({ terms }: AddressRequest): string =>
+  terms.sharing && digestOfTerms(terms)
 
 export interface AddressOutcome {
   readonly addresses: readonly string[]
@@ -86,13 +95,14 @@ export interface AddressOutcome {
   readonly cause?: (AddressCause & { readonly considered?: readonly ConsideredPool[] }) | undefined
   readonly loss?: AddressLoss | undefined
   readonly mismatch?: string | undefined
+  readonly passedOver?: readonly ConsideredPool[] | undefined
 }
 
 export function decisionOf(
   service: Service,
   request: AddressRequest,
   held: readonly string[],
-  { addresses, pool, cause, loss, mismatch }: AddressOutcome,
+  { addresses, pool, cause, loss, mismatch, passedOver }: AddressOutcome,
 ): ServiceDecision {
   const unknown = unknownAnnotations(service.metadata.annotations)
   const isUnmet = cause && addresses.length > 0 && !isMetBy(request, addresses)
@@ -108,7 +118,8 @@ export function decisionOf(
     considered: cause?.considered ?? [],
     ...(loss ? { lost: { addresses: loss.addresses, ...withSentence(loss) } } : {}),
     ...(mismatch && { mismatch }),
-    terms: printSharingTerms(request.terms),
+    ...(passedOver && { passedOver }),
+    terms: termsOfDecision(request),
     deprecated: deprecatedAnnotations(service.metadata.annotations),
     ...(unknown.length > 0 && { unknownAnnotations: unknown }),
   }

@@ -78,8 +78,10 @@ export class GracePeriods {
     const hasShared = (other: string, text: string) =>
       before
         ? decisionAt(this.#previous, other)?.addresses.includes(text)
-        : this.#passes === 1 && request.terms.sharing !== ''
-    const conflicts = addresses.flatMap((at) => findConflict(ledger, at, request) ?? [])
+        : this.#passes === 1 && request.terms.sharing !== '' && !request.statusWriter
+    const conflicts = addresses.flatMap(
+      (at) => findConflict(ledger, at, request, { isHeld: true }) ?? [],
+    )
     if (!conflicts.every((conflict) => hasShared(conflict.with, conflict.address.text)))
       return undefined
     this.#since.set(identity, since)

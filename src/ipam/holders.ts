@@ -4,8 +4,8 @@ import { compareText } from '../config/problem.ts'
 import { type Address, withoutAddresses } from '../net/address.ts'
 import type { AddressLoss, AddressState } from './address-state.ts'
 import { addressInUse } from './allocate.ts'
-import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
-import type { LastAddresses } from './last-addresses.ts'
+import { decisionAt, identityOf, type ServiceDecision, termsOfDecision } from './decision.ts'
+import type { RecentGifts } from './gifts.ts'
 import { type AddressLedger, claim, findConflict } from './ledger.ts'
 import {
   type ServiceCase,
@@ -14,7 +14,6 @@ import {
   undisputed,
 } from './service-case.ts'
 import type { ServiceTable } from './service-table.ts'
-import { printSharingTerms } from './sharing.ts'
 
 export type HolderState = Extract<AddressState, { kind: 'holder' }>
 
@@ -32,7 +31,7 @@ export type ServiceOutcomes = Map<ServiceCase, ServiceOutcome>
 export interface ClaimHistory {
   /** The decisions of the last plan. */
   readonly previous: readonly ServiceDecision[]
-  readonly last: LastAddresses | undefined
+  readonly gifts: RecentGifts | undefined
   readonly now: number
 }
 
@@ -74,7 +73,7 @@ function settleDispute(
 ): WaitingService | undefined {
   const state = serviceCase.state as HolderState
   const conflicts = state.addresses.flatMap(
-    (address) => findConflict(ledger, address, serviceCase.request) ?? [],
+    (address) => findConflict(ledger, address, serviceCase.request, { isHeld: true }) ?? [],
   )
   const taken = conflicts.map(({ address }) => address)
   const kept = withoutAddresses(state.addresses, taken)
@@ -93,7 +92,7 @@ function settleDispute(
 function inClaimOrder(
   disputes: readonly ServiceCase[],
   table: Table,
-  { previous, last, now }: ClaimHistory,
+  { previous, gifts, now }: ClaimHistory,
 ): readonly ServiceCase[] {
   const claimedAt = (serviceCase: ServiceCase): number => {
     const { service, request } = serviceCase
@@ -105,14 +104,16 @@ function inClaimOrder(
     // The loser of the last plan stays the loser.
     if (before?.because === 'gracePeriod' || hasHeld(before?.lost?.addresses)) return now + 2
     if (!before || !held.every((address) => before.addresses.includes(address))) {
+      // The other program may have written the address a moment ago, however old its Service is.
+      if (request.statusWriter) return now + 3
       // An earlier leader may have served it unseen, unless the last plan knew its status. Timestamps are rounded down.
       const createdAt = Date.parse(service.metadata.creationTimestamp ?? '') + 1000
       return before?.fresh.length === 0 || !(createdAt < now) ? now + 1 : createdAt
     }
-    if (before.terms !== printSharingTerms(request.terms)) return now + 1
+    if (before.terms !== termsOfDecision(request)) return now + 1
     // The status did not show a fresh address yet.
     const withoutTime = hasHeld(before.fresh) ? now + 2 : Number.MIN_SAFE_INTEGER
-    return last?.givenAt(request.key, held, now) ?? withoutTime
+    return gifts?.givenAt(request.key, held, now) ?? withoutTime
   }
   const ranked = disputes.map((dispute) => ({ dispute, at: claimedAt(dispute) }))
   ranked.sort((a, b) => a.at - b.at || bySeniority(a.dispute, b.dispute))

@@ -2,11 +2,12 @@
 // released: 10,000 allocations from a /8 take 10,000 steps.
 import type { AddressBlock } from '../api/fields/address-block.ts'
 import type { Pool } from '../config/config.ts'
+import { byKey } from '../config/incremental/sorted-lists.ts'
 import { compareText } from '../config/problem.ts'
 import { type Address, addressOf, type Family, isBuggy } from '../net/address.ts'
 import { lastBits } from '../net/prefix.ts'
 import type { SetAside } from './set-aside.ts'
-import { type SharingObstacle, type SharingTerms, whyNotShared } from './sharing.ts'
+import { digestOfTerms, type SharingObstacle, type SharingTerms, whyNotShared } from './sharing.ts'
 
 export interface AddressUser {
   /** `namespace/name` of the Service. */
@@ -20,8 +21,15 @@ interface UsedAddress {
   readonly users: AddressUser[]
   /** Its pool has `localSharing`. */
   readonly takesAnyBackend: boolean
-  /** Ports of all users. Built for the second user only, because most addresses have one. */
-  ports?: Set<string>
+  /** Built when a Service asks to join several users, because most addresses have one. */
+  sharers?: Sharers
+}
+
+/** Thousands of Services may share an address. With these tables, a question about it need not visit each of them. */
+interface Sharers {
+  readonly byPort: Map<string, AddressUser>
+  /** The first user of each namespace, by name. */
+  readonly byNamespace: Map<string, AddressUser>
 }
 
 interface Usage {
@@ -37,10 +45,12 @@ export interface AddressLedger {
   readonly usage: Map<string, Usage>
   /** Addresses in the order in which they were claimed, by pool, family and sharing key. */
   readonly shared: Map<string, UsedAddress[]>
+  /** By pool and namespace: how many of its Services use each address. Only for pools with `maxAddressesPerNamespace`. */
+  readonly ofNamespaces: Map<string, Map<UsedAddress, number>>
   /** Where the next search for a free address starts. Every address before it is taken or set aside. */
   readonly cursors: Map<AddressBlock, bigint>
-  /** Where the next search for an address to share starts, by sharing terms and ports. */
-  readonly sharedCursors: Map<string, number>
+  /** Where the next search in a list of shared or lost addresses starts, by the list and the question. */
+  readonly listCursors: Map<string, number>
   /** The claims that `undoClaims` takes back, in their order. */
   readonly recent: Claim[]
   /** The searches skip these addresses. */
@@ -59,8 +69,9 @@ export const emptyLedger = (pools: AddressLedger['pools'] = new Map()): AddressL
   6: new Map(),
   usage: new Map(),
   shared: new Map(),
+  ofNamespaces: new Map(),
   cursors: new Map(),
-  sharedCursors: new Map(),
+  listCursors: new Map(),
   recent: [],
 })
 
@@ -69,7 +80,7 @@ export function skipInSearches(ledger: AddressLedger, aside: SetAside): void {
   if (ledger.aside === aside) return
   ledger.aside = aside
   ledger.cursors.clear()
-  ledger.sharedCursors.clear()
+  ledger.listCursors.clear()
 }
 
 export const isInUse = (ledger: AddressLedger, { family, bits }: Address): boolean =>
@@ -77,6 +88,13 @@ export const isInUse = (ledger: AddressLedger, { family, bits }: Address): boole
 
 export const usersOf = (ledger: AddressLedger, { family, bits }: Address): readonly AddressUser[] =>
   ledger[family].get(bits)?.users ?? []
+
+export const addressesOfNamespace = (
+  { ofNamespaces }: AddressLedger,
+  pool: string,
+  namespace: string,
+): Address[] =>
+  [...(ofNamespaces.get(`${pool} ${namespace}`)?.keys() ?? [])].map(({ address }) => address)
 
 export interface AddressConflict {
   readonly address: Address
@@ -89,35 +107,45 @@ export interface AddressConflict {
 const BEING_DELETED =
   'that Service is being deleted, and waits for a finalizer; if the program of the finalizer is gone, remove it from metadata.finalizers'
 
-/** Why a Service cannot have this address now; undefined when it can. */
+/** Why a Service cannot have this address now; undefined when it can. With `isHeld`, its status has the address already. */
 export function findConflict(
   ledger: AddressLedger,
   address: Address,
   user: AddressUser,
+  { isHeld = false } = {},
 ): AddressConflict | undefined {
   const used = ledger[address.family].get(address.bits)
-  if (!used || fits(used, user.terms)) return undefined
-  const conflicts = used.users.flatMap(({ key, terms, isDeleted }) => {
-    const obstacle = whyNotShared(terms, user.terms, used)
-    if (!obstacle) return []
-    return [{ address, with: key, ...obstacle, ...(isDeleted && { why: BEING_DELETED }) }]
-  })
+  if (!used) return undefined
+  const rules = { takesAnyBackend: used.takesAnyBackend, isJoining: !isHeld }
   // The first by name, not by time: the next pass may claim in another order, and the reason must not change.
-  return conflicts.reduce((a, b) => (a.with <= b.with ? a : b))
+  for (const { key, terms, isDeleted } of rivalsOf(used, user.terms).sort(byKey)) {
+    const obstacle = whyNotShared(terms, user.terms, rules)
+    if (obstacle)
+      return { address, with: key, ...obstacle, ...(isDeleted && { why: BEING_DELETED }) }
+  }
+  return undefined
 }
 
-/** All users of an address have equal terms except for their ports. Only the last ones may differ, in a grace period. */
-function fits(used: UsedAddress, terms: SharingTerms): boolean {
-  const [first, second] = used.users
-  if (first && whyNotShared(first.terms, terms, used) !== undefined) return false
-  if (!second) return true
-  if (whyNotShared(used.users.at(-1)!.terms, terms, used) !== undefined) return false
-  used.ports ??= portsOf(used.users)
-  return !terms.ports.some((port) => used.ports?.has(port))
+/** The users of one namespace have equal terms except for their ports. Only the last ones may differ, in a grace period. */
+function rivalsOf(used: UsedAddress, { ports }: SharingTerms): AddressUser[] {
+  if (used.users.length === 1) return [...used.users]
+  const { byPort, byNamespace } = sharersOf(used)
+  const ofPorts = ports.flatMap((port) => byPort.get(port) ?? [])
+  return [...new Set([...byNamespace.values(), used.users.at(-1)!, ...ofPorts])]
 }
 
-const portsOf = (users: readonly AddressUser[]) =>
-  new Set(users.flatMap(({ terms }) => terms.ports))
+function sharersOf(used: UsedAddress): Sharers {
+  if (used.sharers) return used.sharers
+  used.sharers = { byPort: new Map(), byNamespace: new Map() }
+  for (const user of used.users) addSharer(used.sharers, user)
+  return used.sharers
+}
+
+function addSharer({ byPort, byNamespace }: Sharers, user: AddressUser): void {
+  const { ports, namespace } = user.terms
+  for (const port of ports) byPort.set(port, user)
+  if (user.key < (byNamespace.get(namespace)?.key ?? '~')) byNamespace.set(namespace, user)
+}
 
 /** Records a user. Call `findConflict` first. An address outside all pools has no `pool`. */
 export function claim(
@@ -128,17 +156,30 @@ export function claim(
 ): void {
   ledger.recent.push({ pool, addresses, user })
   for (const address of addresses) {
-    const used = ledger[address.family].get(address.bits)
+    let used = ledger[address.family].get(address.bits)
     if (used) {
       used.users.push(user)
-      for (const port of user.terms.ports) used.ports?.add(port)
+      if (used.sharers) addSharer(used.sharers, user)
     } else {
       const takesAnyBackend = ledger.pools.get(pool ?? '')?.localSharing ?? false
-      const fresh = { address, users: [user], takesAnyBackend }
-      ledger[address.family].set(address.bits, fresh)
-      if (pool !== undefined) enter(ledger, pool, fresh, user.terms)
+      used = { address, users: [user], takesAnyBackend }
+      ledger[address.family].set(address.bits, used)
+      if (pool !== undefined) enter(ledger, pool, used, user.terms)
     }
+    countForNamespace(ledger, { pool, used, user }, 1)
   }
+}
+
+function countForNamespace(
+  ledger: AddressLedger,
+  { pool = '', used, user }: Pick<Claim, 'pool' | 'user'> & { readonly used: UsedAddress },
+  difference: 1 | -1,
+): void {
+  if (ledger.pools.get(pool)?.maxAddressesPerNamespace === undefined) return
+  const counts = ledger.ofNamespaces.getOrInsert(`${pool} ${user.terms.namespace}`, new Map())
+  const count = (counts.get(used) ?? 0) + difference
+  if (count > 0) counts.set(used, count)
+  else counts.delete(used)
 }
 
 /** Takes back what was claimed since the last `keepClaims`, except for the first `kept` claims. */
@@ -164,12 +205,13 @@ export function release(
   for (const address of addresses.toReversed()) {
     const used = ledger[address.family].get(address.bits)!
     used.users.splice(used.users.lastIndexOf(user), 1)
-    delete used.ports
+    delete used.sharers
+    countForNamespace(ledger, { pool, used, user }, -1)
     if (used.users.length > 0) continue
     ledger[address.family].delete(address.bits)
     if (pool !== undefined) leave(ledger, pool, used, user.terms)
   }
-  ledger.sharedCursors.clear()
+  ledger.listCursors.clear()
 }
 
 function leave(ledger: AddressLedger, pool: string, used: UsedAddress, terms: SharingTerms): void {
@@ -197,26 +239,47 @@ function enter(ledger: AddressLedger, pool: string, used: UsedAddress, terms: Sh
 const sharingGroup = (pool: string, family: Family, terms: SharingTerms) =>
   JSON.stringify([pool, family, terms.sharing])
 
-/** An address of the pool that is in use under the same sharing terms and has these ports free. */
+/**
+ * An address of the pool that is in use under the same sharing terms and has these ports free. Two teams may choose the same
+ * key by chance, so the search skips addresses of other namespaces, unless `crossesNamespaces`.
+ */
 export function findShared(
   ledger: AddressLedger,
-  pool: Pool,
-  family: Family,
-  terms: SharingTerms,
+  { pool, family }: { readonly pool: Pool; readonly family: Family },
+  user: AddressUser,
+  { crossesNamespaces = false } = {},
 ): Address | undefined {
+  const { terms } = user
   if (terms.sharing === '') return undefined
   const group = sharingGroup(pool.name, family, terms)
   const list = ledger.shared.get(group) ?? []
-  const search = `${group}${terms.ports.join()} ${terms.backend}`
-  let at = ledger.sharedCursors.get(search) ?? 0
   const isOpen = (used: UsedAddress) =>
-    fits(used, terms) && (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
-  while (at < list.length && !isOpen(list[at]!)) at++
-  ledger.sharedCursors.set(search, at)
-  return list[at]?.address
+    (crossesNamespaces || !userOfOtherNamespace(used, terms)) &&
+    !findConflict(ledger, used.address, user) &&
+    (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
+  const search = `${group}${digestOfTerms(terms)} ${crossesNamespaces}`
+  return list[advance(ledger, search, list, isOpen)]?.address
 }
 
-/** Why the Service cannot join the first address of the pool that is in use under its sharing key. */
+/** The place of the first item that is open. Items before the last such place are still closed. */
+function advance<Item>(
+  { listCursors }: AddressLedger,
+  search: string,
+  list: readonly Item[],
+  isOpen: (item: Item) => boolean,
+): number {
+  let at = listCursors.get(search) ?? 0
+  while (at < list.length && !isOpen(list[at]!)) at++
+  listCursors.set(search, at)
+  return at
+}
+
+function userOfOtherNamespace(used: UsedAddress, terms: SharingTerms): AddressUser | undefined {
+  const users = used.users.length === 1 ? used.users : [...sharersOf(used).byNamespace.values()]
+  return users.filter((user) => user.terms.namespace !== terms.namespace).sort(byKey)[0]
+}
+
+/** Why the Service does not join the first address of the pool that is in use under its sharing key. */
 export function findSharingConflict(
   ledger: AddressLedger,
   pool: Pool,
@@ -224,7 +287,27 @@ export function findSharingConflict(
   user: AddressUser,
 ): AddressConflict | undefined {
   const first = ledger.shared.get(sharingGroup(pool.name, family, user.terms))?.[0]
-  return first && findConflict(ledger, first.address, user)
+  if (!first) return undefined
+  const { address } = first
+  const conflict = findConflict(ledger, address, user)
+  const other = userOfOtherNamespace(first, user.terms)
+  if (conflict || !other) return conflict
+  const why = 'to share with another namespace, name the address in metallb.io/loadBalancerIPs'
+  return { address, with: other.key, because: 'addressInUse', why }
+}
+
+/** The first `count` unused addresses of a list of lost ones. `search` names the list. */
+export function findUnused(
+  ledger: AddressLedger,
+  { search, list }: { readonly search: string; readonly list: readonly Address[] },
+  count: number,
+): Address[] {
+  const isUnused = (at: Address) => !isInUse(ledger, at)
+  const found: Address[] = []
+  for (let at = advance(ledger, search, list, isUnused); at < list.length; at++) {
+    if (isUnused(list[at]!) && found.push(list[at]!) === count) break
+  }
+  return found
 }
 
 /** The first `count` unused addresses, in the order of the pool's blocks. Fewer if the pool has no more. */

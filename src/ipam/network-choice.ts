@@ -30,7 +30,10 @@ import { countedNoun, someNames } from '../program/words.ts'
 import { heldAddresses } from './request.ts'
 
 /** By node. */
-export type NetworkReports = ReadonlyMap<string, readonly ReportedNetwork[]>
+export type NetworkReports = ReadonlyMap<
+  string,
+  { readonly networks?: readonly ReportedNetwork[] | undefined }
+>
 
 type ChoiceWorld = Pick<World, 'config' | 'nodes' | 'services' | 'storedPools' | 'namespace'>
 
@@ -157,7 +160,7 @@ function networksByNode({ world: { nodes }, pool, before, reports }: Question): 
   return names
     .filter((node) => matchesAny(nodeSelectors, labelsOfNode(nodes, node)))
     .map((node) =>
-      (isLost(nodes.get(node)) ? [] : (reports.get(node) ?? [])).flatMap((reported) => {
+      (isLost(nodes.get(node)) ? [] : (reports.get(node)?.networks ?? [])).flatMap((reported) => {
         const network = parseCidr(reported.network)
         if (!network || network.family !== before.family) return []
         if (named && named !== reported.interface) return []

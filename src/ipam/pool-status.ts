@@ -6,8 +6,6 @@ import type { AddressInventory } from './allocate.ts'
 import { isInUse } from './ledger.ts'
 import type { PoolCapacity } from './pool-index.ts'
 import { ofFamily } from './request.ts'
-import { printRetained } from './retention.ts'
-import { NOT_YET_LOST } from './set-aside.ts'
 
 export interface PoolStatus {
   readonly assignedIPv4: bigint
@@ -19,9 +17,9 @@ export interface PoolStatus {
   readonly services: number
   /** Reserved addresses that no Service uses. Only for a pool with `reservations`. */
   readonly reserved?: number
-  /** Only for a pool with `retainFor`. */
+  /** The lost addresses that wait for their Services. Absent without any, unless the pool has `retainFor`. */
   readonly retained?: readonly RetainedAddress[]
-  /** The addresses among them that are neither in use nor reserved, each counted once. */
+  /** Only with `retainFor`: the addresses that it keeps, and that are neither in use nor reserved, each counted once. */
   readonly unusedRetained?: number
   readonly isDisabled?: true
   /** Only for a pool with `nodeNetwork`. */
@@ -38,9 +36,7 @@ export function poolStatuses(
   for (const [name, pool] of index.byName) {
     const capacity = index.capacity.get(name)!
     const usage = ledger.usage.get(name)
-    const retained = aside.retained.filter(
-      (entry) => entry.pool === pool && entry.since !== NOT_YET_LOST,
-    )
+    const retained = aside.in(pool).stored
     const unusedOf = (addresses: readonly Address[]) =>
       addresses.filter((at) => !isInUse(ledger, at))
     const reserved = unusedOf(aside.in(pool).reserved)
@@ -57,9 +53,8 @@ export function poolStatuses(
       capacity,
       services: served.get(name) ?? 0,
       ...(pool.reservations && { reserved: reserved.length }),
-      ...(pool.retainFor
-        ? { retained: retained.map(printRetained), unusedRetained: unused.length }
-        : {}),
+      ...(retained.length > 0 && { retained }),
+      ...(pool.retainFor ? { retained, unusedRetained: unused.length } : {}),
       ...(pool.nodeNetwork && { nodeNetworks: networks.get(name)! }),
       ...(pool.disabled && { isDisabled: true }),
     })

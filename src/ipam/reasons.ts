@@ -31,6 +31,8 @@ export const CONTROLLER_REASONS = {
   addressesOfTwoPools: 'the two addresses belong to different pools',
   addressInUse: 'the address is in use',
   addressOfApiServer: '"ferrule vip" holds the address for the API server',
+  addressOfNetwork: 'the network or the cluster needs the address',
+  addressOfMachine: 'another machine answers for the address, and the Service never did',
   addressReserved: 'the address is reserved for another Service',
   addressRetained: 'the address is retained for a Service of another namespace',
   reservationInUse: 'too few addresses of its reservation are free',
@@ -52,6 +54,8 @@ export const CONTROLLER_REASONS = {
   exhausted: 'all addresses of the pool are in use',
   tooFewAddresses: 'the pool has fewer available addresses than the Service asks for',
   onlySetAside: 'all unused addresses of the pool are reserved or retained',
+  namespaceLimit:
+    'the namespace has all addresses that maxAddressesPerNamespace of the pool allows',
   allExcluded: 'avoidBuggyIPs excludes every address of the pool',
 } as const satisfies Record<string, string>
 

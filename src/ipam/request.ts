@@ -8,7 +8,7 @@ import {
   LOAD_BALANCER_IPS,
   userAnnotation,
 } from '../api/annotations.ts'
-import type { Service } from '../api/core.ts'
+import { clusterIPsOf, type Service } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
 import { extraClassOf, otherStatusWriter } from '../config/world.ts'
 import { type Address, type Family, parseAddress } from '../net/address.ts'
@@ -56,7 +56,7 @@ export function addressRequestOf(
 ): AddressRequest {
   const { metadata, spec } = service
   const terms = sharingTermsOf(service)
-  const clusterIPs = spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP].filter(Boolean)
+  const clusterIPs = clusterIPsOf(service)
   // Services from a folder have no cluster addresses, because no API server gave them any.
   const hasClusterIPs = clusterIPs.length > 0
   const families = hasClusterIPs ? familiesOfTexts(clusterIPs) : parseFamilies(spec.ipFamilies)

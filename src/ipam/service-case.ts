@@ -89,7 +89,9 @@ export function afterYielding(
   )
   const moved = { because: 'networkChanged', detail: '', addresses: former } as const
   const loss = yielded ?? (former.length > 0 && state.kind === 'holder' ? moved : undefined)
-  return { service, request, state, reserved, ...(loss && { yielded: loss }) }
+  // The answer to another program's request says why it does not get an address.
+  const isTold = loss && !(request.statusWriter && yielded)
+  return { service, request, state, reserved, ...(isTold && { yielded: loss }) }
 }
 
 /** The outcome when no other Service contests the addresses that this one holds. */

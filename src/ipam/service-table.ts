@@ -1,13 +1,15 @@
 // Pure. Keeps from pass to pass what every Service holds, and the decisions that follow from it. So a pass costs time only
 // for Services that changed, and for those that it must decide about each time. A new table gives the same plan.
 
+import { clusterIPsOf } from '../api/core.ts'
 import { hasSameFields } from '../config/incremental/memoize.ts'
 import { byKey, withRows } from '../config/incremental/sorted-lists.ts'
 import { changedKeys } from '../config/incremental/sorted-map.ts'
 import type { World } from '../config/world.ts'
-import { type Address, address } from '../net/address.ts'
+import { type Address, address, parseAddress } from '../net/address.ts'
 import type { AddressLoss, AllocationContext } from './address-state.ts'
 import type { ServiceDecision } from './decision.ts'
+import type { ForeignAddress } from './foreign-addresses.ts'
 import {
   type AddressLedger,
   claim,
@@ -17,6 +19,7 @@ import {
   undoClaims,
 } from './ledger.ts'
 import { poolHolding } from './pool-index.ts'
+import type { AddressCause } from './reasons.ts'
 import { heldAddresses } from './request.ts'
 import {
   afterYielding,
@@ -26,7 +29,6 @@ import {
   serviceCaseOf,
   undisputed,
 } from './service-case.ts'
-import type { ForeignAddress } from './set-aside.ts'
 
 type Services = World['services']
 
@@ -44,15 +46,15 @@ export class ServiceTable {
   #services: Services = new Map()
   #cases = new Map<string, ServiceCase>()
   /** Services by an address that they hold. */
-  #holders = new Map<string, ServiceCase[]>()
+  #holders = new Map<string, Set<ServiceCase>>()
   /** Services whose addresses are in the ledger between two passes. */
   #claimed = new Set<ServiceCase>()
   /** Services that each pass has to decide about: they lack an address, or hold one that others hold, too. */
   #open = new Set<ServiceCase>()
   /** Services that the table decides about, and whose status is not as decided. */
   #unwritten = new Set<ServiceCase>()
-  /** By the key of a Service whose status is another program's. Most of them have no address of a pool, and no entry. */
-  #foreign = new Map<string, readonly Required<ForeignAddress>[]>()
+  /** By the key of a Service whose ClusterIP is in a pool, or whose status another program has filled from a pool. */
+  #foreign = new Map<string, readonly ForeignAddress[]>()
   #foreignList: readonly ForeignAddress[] | undefined
   /** The Services of the last `takeAway`. */
   #yielding: readonly string[] = []
@@ -81,10 +83,14 @@ export class ServiceTable {
 
   /** Those of the API server, and then by key. */
   get foreign(): readonly ForeignAddress[] {
-    return (this.#foreignList ??= [
-      ...this.#inPools([...(this.#context?.apiAddresses ?? [])].map(address)),
-      ...[...this.#foreign.values()].flat().sort(byKey),
-    ])
+    this.#foreignList ??= [
+      ...this.#inPools([...(this.#context?.apiAddresses ?? [])].map(address), (detail) => ({
+        because: 'addressOfApiServer',
+        detail,
+      })),
+      ...[...this.#foreign.keys()].sort().flatMap((key) => this.#foreign.get(key)!),
+    ]
+    return this.#foreignList
   }
 
   caseOf(key: string): ServiceCase | undefined {
@@ -94,7 +100,7 @@ export class ServiceTable {
   /** The addresses of a Service that other Services hold, too. */
   contested({ state }: ServiceCase): string[] {
     if (state.kind !== 'holder') return []
-    return state.addresses.flatMap(({ text }) => (this.#holders.get(text)!.length > 1 ? text : []))
+    return state.addresses.flatMap(({ text }) => (this.#holders.get(text)!.size > 1 ? text : []))
   }
 
   update(services: Services, context: AllocationContext): void {
@@ -170,32 +176,40 @@ export class ServiceTable {
   #add(key: string, serviceCase: ServiceCase, touched: Set<ServiceCase>): void {
     this.#cases.set(key, serviceCase)
     touched.add(serviceCase)
-    if (serviceCase.state.kind !== 'holder') {
-      this.#addForeign(key, serviceCase)
-      return
-    }
+    this.#addForeign(key, serviceCase)
+    if (serviceCase.state.kind !== 'holder') return
     for (const { text } of serviceCase.state.addresses) {
-      const others = this.#holders.get(text) ?? []
-      for (const other of others) touched.add(other)
-      this.#holders.set(text, [...others, serviceCase])
+      const holders = this.#holders.getOrInsert(text, new Set())
+      if (holders.size === 1) touched.add([...holders][0]!)
+      holders.add(serviceCase)
     }
   }
 
-  #inPools(addresses: readonly Address[]): ForeignAddress[] {
+  #inPools(
+    addresses: readonly Address[],
+    causeOf: (text: string) => AddressCause | undefined,
+  ): ForeignAddress[] {
     return addresses.flatMap((address) => {
       const pool = poolHolding(this.#context!.index, address)
-      return pool ? { address, pool } : []
+      const cause = pool && causeOf(address.text)
+      return pool ? { address, pool, ...(cause && { cause }) } : []
     })
   }
 
   #addForeign(key: string, { service, request, state }: ServiceCase): void {
-    const isRequest = state.kind !== 'ignored'
-    if (isRequest && !request.statusWriter) return
-    const entries = this.#inPools(heldAddresses(service)).map((entry) => ({
-      ...entry,
-      key,
-      isRequest,
+    const clusterIPs = clusterIPsOf(service).flatMap((text) => parseAddress(text) ?? [])
+    const ofCluster = this.#inPools(clusterIPs, (text) => ({
+      because: 'addressOfNetwork',
+      detail: `${text} (the ClusterIP of ${key})`,
     }))
+    const isIgnored = state.kind === 'ignored'
+    // The status of an extra class is a request, and the controller has not accepted it. kube-proxy takes its ports all the same.
+    const isRequest = state.kind !== 'holder' && request.statusWriter
+    const inStatus = this.#inPools(isIgnored || isRequest ? heldAddresses(service) : [], (text) => {
+      const detail = `${text} by ${key}: that Service belongs to another load balancer class`
+      return isIgnored ? { because: 'addressInUse', detail } : undefined
+    })
+    const entries = [...ofCluster, ...inStatus].map((entry) => ({ ...entry, key }))
     if (entries.length === 0) return
     this.#foreign.set(key, entries)
     this.#foreignList = undefined
@@ -211,10 +225,10 @@ export class ServiceTable {
     if (this.#claimed.delete(serviceCase))
       release(this.#ledger, serviceCase.state, serviceCase.request)
     for (const { text } of serviceCase.state.addresses) {
-      const others = (this.#holders.get(text) ?? []).filter((other) => other !== serviceCase)
-      for (const other of others) touched.add(other)
-      if (others.length > 0) this.#holders.set(text, others)
-      else this.#holders.delete(text)
+      const holders = this.#holders.get(text)
+      holders?.delete(serviceCase)
+      if (holders?.size === 1) touched.add([...holders][0]!)
+      if (holders?.size === 0) this.#holders.delete(text)
     }
   }
 

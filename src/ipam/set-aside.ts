@@ -1,36 +1,20 @@
-// Pure. The addresses that are set aside for certain Services: reserved in the spec of a pool, retained after a loss, or in the
-// status of another load balancer's Service. All follow two rules: their Services get them first, and no other Service gets them.
+// Pure. The addresses that a search for a free one skips: those that are reserved in the spec of a pool, that a Service has
+// lost, or that something else uses. Says which Service gets such an address first, and why another one does not get it.
 import { matches } from '../api/fields/selector.ts'
 import type { Reservation, RetainedAddress } from '../api/specs/ip-address-pool.ts'
 import type { Pool } from '../config/config.ts'
 import type { Address, Family } from '../net/address.ts'
+import type { ForeignAddress } from './foreign-addresses.ts'
 import { type PoolIndex, poolHolding, whyPoolRejects } from './pool-index.ts'
 import type { AddressCause } from './reasons.ts'
 import { type AddressRequest, ofFamily, wantedBy } from './request.ts'
-
-/** An entry of `status.retained`, parsed. */
-export interface RetainedEntry extends Pick<RetainedAddress, 'namespace' | 'serviceName'> {
-  readonly address: Address
-  readonly pool: Pool
-  /** Milliseconds since the epoch, in whole seconds. */
-  readonly since: number
-}
-
-/** The `since` of an address that the status of its Service still shows. */
-export const NOT_YET_LOST = Number.POSITIVE_INFINITY
-
-/** An address of a pool in the status of a Service that Ferrule does not serve, or of the API server. */
-export interface ForeignAddress {
-  readonly address: Address
-  readonly pool: Pool
-  /** That of the Service. Absent for the API server. */
-  readonly key?: string
-  /**
-   * Another program has written it for an extra class, and the controller has not accepted it. kube-proxy takes its ports all
-   * the same, so searches skip it. But it keeps nobody from an address that they name or own.
-   */
-  readonly isRequest?: boolean
-}
+import {
+  endOfHold,
+  keyOfOwner,
+  NOT_YET_LOST,
+  printRetained,
+  type RetainedEntry,
+} from './retained-entries.ts'
 
 /** The addresses of one pool that wait for a Service. */
 export interface OwnAddresses {
@@ -45,9 +29,6 @@ export interface PoolReservation extends Reservation {
   readonly pool: Pool
 }
 
-export const retainedUntil = ({ since, pool }: Pick<RetainedEntry, 'since' | 'pool'>): number =>
-  since + (pool.retainFor ?? 0) * 1000
-
 /** In the order of the pools' names, and then as written. */
 const reservationsIn = (pools: Iterable<Pool>): PoolReservation[] =>
   [...pools].flatMap((pool) => pool.reservations?.map((entry) => ({ ...entry, pool })) ?? [])
@@ -56,9 +37,6 @@ type Asking = Pick<AddressRequest, 'key' | 'namespace' | 'labels'>
 type Owner = Pick<Reservation, 'namespace' | 'serviceName'>
 /** The Services that use an address in this pass. */
 type Users = readonly { readonly key: string }[]
-
-export const keyOfOwner = ({ namespace, serviceName }: Owner): string =>
-  `${namespace}/${serviceName}`
 
 export const isReservedFor = (reservation: Reservation, service: Asking): boolean =>
   reservation.serviceSelector
@@ -84,52 +62,102 @@ export const isOpenTo = (pool: Pool, request: AddressRequest): boolean =>
 
 interface AddressOwners {
   readonly reservations: PoolReservation[]
+  /** The entries with the hold `strict`, newest first. */
   readonly retained: RetainedEntry[]
+  /** The same for `guarded`. */
+  readonly guarded: RetainedEntry[]
   foreign?: ForeignAddress
 }
 
-/** Each address is in the first list that fits. */
-type AsideInPool = Record<'foreign' | 'reserved' | 'retained', Address[]>
+interface AsideInPool {
+  /** Each address is in the first of these three lists that fits. `retained` has only the hold `strict`. */
+  readonly foreign: Address[]
+  readonly reserved: Address[]
+  readonly retained: Address[]
+  /** The entries with the hold `strict`, by namespace. */
+  readonly strict: Map<string, RetainedEntry[]>
+  /** The lost addresses that a full pool gives out, by `lostListOf`. The one that is unused for the longest time comes first. */
+  readonly lost: Map<string, Address[]>
+  /** For the status of the pool. */
+  stored: readonly RetainedAddress[]
+}
+
+/** No namespace has these names. */
+export const OF_NO_NAMESPACE = ''
+export const OF_ANY_NAMESPACE = '*'
+
+/** `namespace` is the one for which the addresses are guarded. */
+export const lostListOf = (family: Family, namespace: string): string => `${family} ${namespace}`
+
+const emptyPool = (): AsideInPool => ({
+  foreign: [],
+  reserved: [],
+  retained: [],
+  strict: new Map(),
+  lost: new Map(),
+  stored: [],
+})
 
 export class SetAside {
-  /** Newest first. A reservation for other Services ends the retention of its address. */
-  readonly retained: readonly RetainedEntry[]
   readonly reservations: readonly PoolReservation[]
   readonly #owners = { 4: new Map<bigint, AddressOwners>(), 6: new Map<bigint, AddressOwners>() }
   readonly #byNamespace: ReadonlyMap<string, readonly PoolReservation[]>
   readonly #byService: ReadonlyMap<string, readonly RetainedEntry[]>
   readonly #byPool = new Map<string, AsideInPool>()
 
+  /** `retained` are newest first. */
   constructor(
     index: PoolIndex,
     retained: readonly RetainedEntry[] = [],
     foreign: readonly ForeignAddress[] = [],
   ) {
-    const enter = (address: Address, pool: Pool, kind: keyof AsideInPool) => {
-      const known = this.#ownersOf(address)
-      if (known) return known
-      const owners: AddressOwners = { reservations: [], retained: [] }
-      this.#owners[address.family].set(address.bits, owners)
-      const lists = this.in(pool)
-      lists[kind].push(address)
-      this.#byPool.set(pool.name, lists)
-      return owners
-    }
-    for (const entry of foreign)
-      if (!entry.isRequest) enter(entry.address, entry.pool, 'foreign').foreign ??= entry
+    for (const entry of foreign) if (entry.cause) this.#enter(entry, 'foreign').foreign ??= entry
     this.reservations = reservationsIn(index.byName.values())
     for (const entry of this.reservations) {
-      for (const at of entry.addresses) enter(at, entry.pool, 'reserved').reservations.push(entry)
+      for (const address of entry.addresses)
+        this.#enter({ address, pool: entry.pool }, 'reserved').reservations.push(entry)
     }
-    this.retained = retained.filter((entry) => {
+    // A reservation for other Services ends the retention of its address.
+    const inForce = retained.filter((entry) => {
       const { reservations = [] } = this.#ownersOf(entry.address) ?? {}
       return reservations.length === 0 || reservations.some((some) => mayBeReservedFor(some, entry))
     })
-    const inPools = this.retained.filter(({ address }) => poolHolding(index, address))
-    for (const entry of inPools) enter(entry.address, entry.pool, 'retained').retained.push(entry)
-    for (const entry of foreign) if (entry.isRequest) enter(entry.address, entry.pool, 'foreign')
+    for (const [pool, entries] of Map.groupBy(inForce, ({ pool }) => pool))
+      this.in(pool).stored = printRetained(entries)
+    const inPools = inForce.filter(({ address }) => poolHolding(index, address))
+    for (const entry of inPools.filter(({ hold }) => hold === 'strict')) {
+      this.#enter(entry, 'retained').retained.push(entry)
+      this.in(entry.pool).strict.getOrInsert(entry.namespace, []).push(entry)
+    }
+    for (const entry of foreign) if (!entry.cause) this.#enter(entry, 'foreign')
+    this.#enterLost(inPools.filter(({ hold }) => hold !== 'strict'))
     this.#byNamespace = Map.groupBy(this.reservations, ({ namespace }) => namespace)
     this.#byService = Map.groupBy(inPools, keyOfOwner)
+  }
+
+  #enter(
+    { address, pool }: Pick<ForeignAddress, 'address' | 'pool'>,
+    list?: 'foreign' | 'reserved' | 'retained',
+  ): AddressOwners {
+    return this.#owners[address.family].getOrInsertComputed(address.bits, () => {
+      if (list) this.in(pool)[list].push(address)
+      return { reservations: [], retained: [], guarded: [] }
+    })
+  }
+
+  /** The latest loss of an address decides its place in the lists. */
+  #enterLost(newestFirst: readonly RetainedEntry[]): void {
+    const latest: RetainedEntry[] = []
+    // An address that a status still shows is the newest loss.
+    for (const entry of newestFirst.toSorted((a, b) => b.since - a.since || 0)) {
+      if (!this.#ownersOf(entry.address)) latest.push(entry)
+      const { guarded } = this.#enter(entry)
+      if (entry.hold === 'guarded') guarded.push(entry)
+    }
+    for (const { address, pool, namespace, hold } of latest.reverse()) {
+      for (const owner of hold === 'over' ? [OF_NO_NAMESPACE] : [namespace, OF_ANY_NAMESPACE])
+        this.in(pool).lost.getOrInsert(lostListOf(address.family, owner), []).push(address)
+    }
   }
 
   has(family: Family, bits: bigint): boolean {
@@ -137,18 +165,23 @@ export class SetAside {
   }
 
   in({ name }: Pool): AsideInPool {
-    return this.#byPool.get(name) ?? { foreign: [], reserved: [], retained: [] }
+    return this.#byPool.getOrInsertComputed(name, emptyPool)
   }
 
   /** Whether any Service may join the `users` of an address. It could take the port of one that is away. */
   isOpenToSharers(address: Address, users: Users): boolean {
     const owners = this.#ownersOf(address)
-    return !owners || (!owners.foreign && !owners.reservations[0] && !firstAway(owners, users))
+    if (!owners) return true
+    return !owners.foreign && !owners.reservations[0] && !firstAway(owners.retained, users)
   }
 
   reserves(address: Address, service: Asking): boolean {
     const { reservations = [] } = this.#ownersOf(address) ?? {}
     return reservations.some((entry) => isReservedFor(entry, service))
+  }
+
+  hasLost({ key }: Asking, { text }: Address): boolean {
+    return this.#byService.get(key)?.some(({ address }) => address.text === text) ?? false
   }
 
   /** Whether the address is retained, but not for this Service. */
@@ -162,25 +195,29 @@ export class SetAside {
     const owners = this.#ownersOf(address)
     if (!owners) return undefined
     const { text } = address
-    if (owners.foreign) {
-      if (!owners.foreign.key) return { because: 'addressOfApiServer', detail: text }
-      const detail = `${text} by ${owners.foreign.key}: that Service belongs to another load balancer class`
-      return { because: 'addressInUse', detail }
-    }
+    if (owners.foreign && owners.foreign.key !== request.key) return owners.foreign.cause
     const [reservation] = owners.reservations
     if (reservation) {
       if (this.reserves(address, request)) return undefined
       const detail = `${text} for ${printReservedFor(reservation)}, in pool "${reservation.pool.name}"`
       return { because: 'addressReserved', detail }
     }
-    const away = firstAway(owners, users)
+    const away = firstAway(owners.retained, users)
     if (!away || !this.waitsForOthers(address, request.key)) return undefined
     const isOfNamespace = owners.retained.some(({ namespace }) => namespace === request.namespace)
     if (isOfNamespace && wantedBy(request).length > 0) return undefined
-    const subject = `${text} for ${keyOfOwner(away)}`
-    const until =
-      away.since === NOT_YET_LOST ? '' : `, until ${new Date(retainedUntil(away)).toISOString()}`
-    return { because: 'addressRetained', detail: subject + until, subject }
+    return retainedFor(away)
+  }
+
+  /** Why the Service gets this address only if the pool has no other: another namespace has lost it within the last day. */
+  whyGuarded(address: Address, { namespace }: Asking, users: Users): AddressCause | undefined {
+    const { guarded = [], reservations = [] } = this.#ownersOf(address) ?? {}
+    const away = firstAway(guarded, users)
+    if (!away || reservations.length > 0) return undefined
+    const isAtHome =
+      guarded.some((entry) => entry.namespace === namespace) ||
+      users.some(({ key }) => key.startsWith(`${namespace}/`))
+    return isAtHome ? undefined : retainedFor(away)
   }
 
   /**
@@ -198,17 +235,25 @@ export class SetAside {
     const reservation =
       reservations?.find((entry) => isOpenTo(entry.pool, request)) ?? reservations?.[0]
     const retained = (this.#byService.get(request.key) ?? []).filter(
-      ({ pool, address }) =>
-        isMeant(pool, [address]) && isOpenTo(pool, request) && !this.whyNot(address, request),
+      ({ pool, address, hold }) =>
+        isMeant(pool, [address]) &&
+        isOpenTo(pool, request) &&
+        // The Service may have ceased to name a pool of public addresses on purpose.
+        (hold === 'strict' ||
+          pool.autoAssign ||
+          request.pool !== '' ||
+          pool === reservation?.pool) &&
+        !this.whyNot(address, request),
     )
-    const pool = (reservation ?? retained[0])?.pool
+    const strict = retained.find(({ hold }) => hold === 'strict')
+    const pool = (reservation ?? strict ?? retained[0])?.pool
     if (!pool) return undefined
     const reserved = reservation?.addresses ?? []
     const fitsReservation = ({ family, text }: Address) =>
       ofFamily(reserved, family).length === 0 || reserved.some((at) => at.text === text)
     const best = [
       ...retained.flatMap((entry) => (entry.pool === pool ? entry.address : [])),
-      ...reserved.filter((at) => !this.waitsForOthers(at, request.key)),
+      ...reserved.filter((at) => isNobodys(this.#ownersOf(at)!)),
       ...reserved,
     ].filter(fitsReservation)
     return { pool, reserved, addresses: [...new Map(best.map((at) => [at.text, at])).values()] }
@@ -219,7 +264,19 @@ export class SetAside {
   }
 }
 
-function firstAway({ retained }: AddressOwners, users: Users): RetainedEntry | undefined {
+const isNobodys = ({ retained, guarded }: AddressOwners): boolean =>
+  retained.length + guarded.length === 0
+
+function firstAway(entries: readonly RetainedEntry[], users: Users): RetainedEntry | undefined {
+  if (entries.length === 0) return undefined
   const present = new Set(users.map(({ key }) => key))
-  return retained.find((entry) => !present.has(keyOfOwner(entry)))
+  return entries.find((entry) => !present.has(keyOfOwner(entry)))
+}
+
+function retainedFor(entry: RetainedEntry): AddressCause {
+  const subject = `${entry.address.text} for ${keyOfOwner(entry)}`
+  const until =
+    entry.since === NOT_YET_LOST ? '' : `, until ${new Date(endOfHold(entry)).toISOString()}`
+  const wayOut = `; a reservation in pool "${entry.pool.name}" hands it over at once`
+  return { because: 'addressRetained', detail: subject + until + wayOut, subject }
 }

@@ -1,12 +1,16 @@
 // Pure. Decides whether two Services may share an address: both have the same sharing key, no port in
 // common, and, unless their pool has `localSharing`, the same way of choosing nodes for their traffic.
+import { hash } from 'node:crypto'
 import { ALLOW_SHARED_IP, userAnnotation } from '../api/annotations.ts'
 import { isLocalOnly, type Service } from '../api/core.ts'
 import { selectorOfLabels } from '../api/fields/selector.ts'
+import { placeOf } from '../config/incremental/sorted-lists.ts'
+import { compareText } from '../config/problem.ts'
 
 export interface SharingTerms {
   /** The value of the annotation `allow-shared-ip`; empty: the Service shares with no other. */
   readonly sharing: string
+  readonly namespace: string
   /**
    * Must be equal for all Services of an address. With externalTrafficPolicy Local, a node attracts
    * traffic for its own Pods only, so all the Services must select the same Pods. With Cluster, every
@@ -17,10 +21,15 @@ export interface SharingTerms {
   readonly ports: readonly string[]
 }
 
-export function sharingTermsOf({ metadata, spec }: Service): SharingTerms {
+export const sharingKeyOf = ({ metadata }: Service): string =>
+  userAnnotation(metadata.annotations, ALLOW_SHARED_IP) ?? ''
+
+export function sharingTermsOf(service: Service): SharingTerms {
+  const { metadata, spec } = service
   const ports = spec.ports.map(({ protocol, port }) => `${protocol}/${port}`)
   return {
-    sharing: userAnnotation(metadata.annotations, ALLOW_SHARED_IP) ?? '',
+    sharing: sharingKeyOf(service),
+    namespace: metadata.namespace ?? '',
     // A Service without a selector has unknown endpoints, so it must not match the empty text of Cluster.
     backend: isLocalOnly(spec) ? `local:${selectorOfLabels(spec.selector).text}` : '',
     ports: [...new Set(ports)].sort(),
@@ -29,24 +38,43 @@ export function sharingTermsOf({ metadata, spec }: Service): SharingTerms {
 
 export type SharingObstacle = 'addressInUse' | 'sharedPolicyDiffers' | 'sharedPortInUse'
 
+export interface SharingRules {
+  /** The pool has `localSharing`. */
+  readonly takesAnyBackend?: boolean
+  /**
+   * One of the Services does not have the address yet. Equal selectors in two namespaces select different Pods, so it cannot
+   * join. Two such Services that have an address together keep it, and the speakers apply the rule of `localSharing`.
+   */
+  readonly isJoining?: boolean
+}
+
 /** Why two Services cannot share an address; undefined when they can. `why` names everything that has to change. */
 export function whyNotShared(
   a: SharingTerms,
   b: SharingTerms,
-  { takesAnyBackend = false } = {},
+  rules: SharingRules = {},
 ): { readonly because: SharingObstacle; readonly why: string } | undefined {
-  const port = a.ports.find((port) => b.ports.includes(port))
+  const port = commonPort(a.ports, b.ports)
   const whyNoKey = whyKeysDiffer(a.sharing, b.sharing)
-  const isBackendSame = takesAnyBackend || a.backend === b.backend
-  if (!whyNoKey && isBackendSame && port === undefined) return undefined
-  const why = [
-    port && `both use port ${port}`,
-    !isBackendSame &&
-      'their externalTrafficPolicy or pod selectors differ while the pool lacks localSharing',
-    whyNoKey,
-  ]
+  const whyOtherPods = whyPodsDiffer(a, b, rules)
+  if (!whyNoKey && !whyOtherPods && port === undefined) return undefined
+  const why = [port && `both use port ${port}`, whyOtherPods, whyNoKey]
   const because = whyNoKey ? 'addressInUse' : port ? 'sharedPortInUse' : 'sharedPolicyDiffers'
   return { because, why: why.filter(Boolean).join(', and ') }
+}
+
+/** A Service may have thousands of ports, so this looks up those of the shorter list in the longer one. */
+function commonPort(a: readonly string[], b: readonly string[]): string | undefined {
+  if (a.length > b.length) return commonPort(b, a)
+  return a.find((port) => b[placeOf(port, b, compareText)] === port)
+}
+
+function whyPodsDiffer(a: SharingTerms, b: SharingTerms, rules: SharingRules): string | undefined {
+  if (rules.takesAnyBackend) return undefined
+  if (a.backend !== b.backend)
+    return 'their externalTrafficPolicy or pod selectors differ while the pool lacks localSharing'
+  if (!rules.isJoining || a.backend === '' || a.namespace === b.namespace) return undefined
+  return 'they have the policy Local and Pods in different namespaces while the pool lacks localSharing'
 }
 
 function whyKeysDiffer(a: string, b: string): string | undefined {
@@ -54,5 +82,8 @@ function whyKeysDiffer(a: string, b: string): string | undefined {
   return a === b ? undefined : 'their values of allow-shared-ip differ'
 }
 
-export const printSharingTerms = (terms: SharingTerms): string =>
-  JSON.stringify([terms.sharing, terms.backend, terms.ports])
+const DIGESTS = new WeakMap<SharingTerms, string>()
+
+/** Equal for equal terms, and short however many ports they have. */
+export const digestOfTerms = (terms: SharingTerms): string =>
+  DIGESTS.getOrInsertComputed(terms, () => hash('sha1', JSON.stringify(terms), 'base64'))

@@ -24,6 +24,12 @@ interface LostAddress {
   readonly address: string
 }
 
+interface ChangedAddresses {
+  readonly lost: readonly LostAddress[]
+  /** The addresses in the statuses of the Services that have changed. */
+  readonly shown: readonly string[]
+}
+
 export class StatusChanges {
   /** Undefined before the first world, whose statuses count as they are. */
   #services: World['services'] | undefined
@@ -36,15 +42,8 @@ export class StatusChanges {
     return this.#doubts
   }
 
-  /** Takes the statuses of this world as they are. */
-  reset({ services }: StatusWorld): void {
-    this.#services = services
-    this.#doubts.clear()
-    this.yields.clear()
-  }
-
   /** `previous` are the decisions of the last plan, whose writes may have arrived. A stand-by has none. */
-  follow(world: StatusWorld, previous: readonly ServiceDecision[] | undefined): LostAddress[] {
+  follow(world: StatusWorld, previous: readonly ServiceDecision[] | undefined): ChangedAddresses {
     const before = this.#services ?? world.services
     this.#services = world.services
     const plannedFor = (key: string, service: Service | undefined): readonly string[] => {
@@ -62,18 +61,26 @@ export class StatusChanges {
       if (!previous || without(addresses, toRemove).length > 0) this.yields.delete(key)
     }
     this.accept((key, address) => plannedFor(key, before.get(key)).includes(address))
-    return [...changedKeys(before, world.services)].flatMap((key) => {
+    const allShown: string[] = []
+    const lost = [...changedKeys(before, world.services)].flatMap((key) => {
       const [was, now] = [before, world.services].map((all) => ifServed(world, all.get(key)))
       const isSame = was && now && identityOf(was) === identityOf(now)
       const had = this.heldBy(key, was)
       const shown = textsIn(now)
+      allShown.push(...shown)
       const addresses = without(shown, [...(isSame ? had : []), ...plannedFor(key, now)])
       const until = previous ? undefined : world.now + STAND_BY_DOUBTS_MS
       this.#doubt(key, { addresses, until })
       if (!was) return []
-      const lost = isSame ? without(had, shown) : [...plannedFor(key, was), ...had]
-      return lost.map((address) => ({ service: was, address }))
+      const gone = isSame ? without(had, shown) : [...plannedFor(key, was), ...had]
+      return gone.map((address) => ({ service: was, address }))
     })
+    return { lost, shown: allShown }
+  }
+
+  /** The addresses belong to a machine, so the Service has never held them, and must not get them back. */
+  disown(key: string, addresses: readonly string[]): void {
+    this.#doubt(key, { addresses: [...(this.#doubts.get(key)?.addresses ?? []), ...addresses] })
   }
 
   /** The addresses in the status of the Service, except the doubted ones. */

@@ -3,7 +3,12 @@
 
 import { listChange } from '../config/incremental/sorted-lists.ts'
 import { printUnknownAnnotation } from '../config/unknown-annotation.ts'
-import { type ExplainedReason, type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
+import {
+  type ExplainedReason,
+  printConsidered,
+  type ServiceDecision,
+  wholeSentence,
+} from '../ipam/decision.ts'
 import { ASKED_FOR, type ControllerReason } from '../ipam/reasons.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 
@@ -73,6 +78,7 @@ function eventsOf(decision: ServiceDecision): EventWithCause[] {
     ...unknown,
     ...lossEvents(decision),
     ...addressEvents(decision),
+    ...passedOverEvents(decision),
     ...causeEvents(decision).map((event) => ({ ...event, outline: decision.sentence ?? '' })),
     ...mismatches,
   ]
@@ -92,6 +98,12 @@ function addressEvents({ addresses, fresh, pool, lost }: ServiceDecision): Event
   const brief = `${what} ${fresh.join(', ')} from pool "${pool}"`
   const outline = `${what} from pool "${pool}"`
   return [{ ...normal('IPAllocated', `the Service gets the ${brief}`), brief, outline }]
+}
+
+function passedOverEvents({ key, pool, passedOver }: ServiceDecision): EventWithCause[] {
+  if (!passedOver) return []
+  const message = `"${key}" gets an address of pool "${pool}" instead of its own (${printConsidered(passedOver)})`
+  return [warning('PoolPassedOver', message)]
 }
 
 /** Reasons that need nothing from a user: the Service is not ready yet, or not for Ferrule. */

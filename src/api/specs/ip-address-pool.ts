@@ -111,7 +111,7 @@ const PoolFields = z.strictObject({
     .optional()
     .meta({
       description:
-        'Keeps an address for this long after its Service is deleted or loses it, so that a Service of the same namespace and name gets it back. Default: 0s.',
+        'Keeps an address for this long after its Service is deleted or loses it, even if the pool is full. A Service of the same namespace and name gets it back. Default: 0s, with which a lost address is only the last one that the pool gives out.',
     }),
   disabled: z.boolean().optional().meta({
     description:
@@ -125,6 +125,10 @@ const PoolFields = z.strictObject({
     .meta({
       description: `Lets a Service have several addresses, which it requests with \`${ADDRESS_COUNT}\` or a list of static IPs. The value is the most that one Service gets of each IP family. Default: 1.`,
     }),
+  maxAddressesPerNamespace: z.int().min(1).optional().meta({
+    description:
+      'The most addresses of each IP family that the Services of one namespace get from this pool. A shared address counts once, and so does one that `retainFor` keeps. A lower value takes no address away. Default: no limit.',
+  }),
   udpHandover: z.boolean().optional().meta({
     description:
       'Keeps the UDP flows of this pool alive, too, when an address moves to another node. Needs speakers with `--handover`. Every node then stores every flow.',
@@ -191,14 +195,15 @@ export const IpAddressPoolStatus = z.strictObject({
   assignedIPv4: count.meta({ description: 'IPv4 addresses of the pool in use.' }),
   assignedIPv6: count.meta({ description: 'IPv6 addresses of the pool in use.' }),
   availableIPv4: count.meta({
-    description: 'IPv4 addresses of the pool that are neither in use, reserved nor retained.',
+    description:
+      'IPv4 addresses of the pool that are neither in use, reserved, kept by `retainFor`, nor needed by the network.',
   }),
   availableIPv6: count.meta({
     description: 'The same for IPv6; counts no further than 2^63-1.',
   }),
   retained: z.array(RetainedAddress).optional().meta({
     description:
-      'The addresses that wait for their Services because of `retainFor`, newest first. A shared address has an entry for each Service.',
+      'The addresses that Services have lost within the last day or within `retainFor`, newest first. A shared address has an entry for each Service.',
   }),
   nodeNetworks: z.array(NodeNetworkStatus).optional().meta({
     description: 'The result of `nodeNetwork`, for each of its IP families.',

@@ -23,13 +23,13 @@ import { type Fence, NO_FENCE } from '../write/write.ts'
 import { ClusterWrites } from './cluster-writes.ts'
 import {
   type ChangeFilter,
-  isServiceNeeded,
   KindCopy,
   lacksAddress,
   nodeFilter,
   withRestoredStatus,
 } from './kind-copy.ts'
 import { OwnFrrConfigurations } from './own-frr-configurations.ts'
+import { ServiceFilter } from './service-filter.ts'
 import { SliceIndex } from './slice-index.ts'
 import type { TroubleReporter } from './status-mirror.ts'
 import { OPTIONAL_STATUSES } from './status-mirrors.ts'
@@ -54,6 +54,8 @@ export interface ClusterOptions extends HomeNamespaces {
   /** Milliseconds of a monotonic clock. */
   readonly clock?: () => number
 }
+
+const POOL_KINDS: ReadonlySet<ServedKind> = new Set(['IPAddressPool', 'AddressPool'])
 
 /** The kinds that decide which addresses are in use, and which ones a Service may have. */
 const ADDRESS_KINDS: ReadonlySet<ServedKind> = new Set([
@@ -83,6 +85,7 @@ export class Cluster implements ObjectSource {
   /** The lists that `catchUp` waits for. */
   readonly #awaited = new Map<KindCopy, () => void>()
   readonly #slices: SliceIndex
+  readonly #services = new ServiceFilter()
   readonly #outages: Outages
   readonly writes: ClusterWrites
   readonly #stop = new AbortController()
@@ -187,7 +190,7 @@ export class Cluster implements ObjectSource {
     const [kind, namespace] = place
     const filters: Partial<Record<ServedKind, ChangeFilter>> = {
       EndpointSlice: this.#slices,
-      Service: { isNeeded: isServiceNeeded },
+      Service: this.#services,
       Node: nodeFilter(this.#options.node),
       IPAddressPool: { isNeeded: () => true, slim: withRestoredStatus },
     }
@@ -307,6 +310,8 @@ export class Cluster implements ObjectSource {
       pools.mark(object.metadata.name)
     }
     if (!change) return
+    if (POOL_KINDS.has(kind) && this.#options.component === 'controller')
+      this.#services.notePool(change, this.#copy('Service'))
     if (kind === 'Service')
       services.see(`${change.ref.namespace}/${change.ref.name}`, object.metadata)
     this.#reportSlices(this.#slices.note(change))

@@ -2,13 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RawObject } from '../../api/kinds.ts'
 import { RESOURCES, type ServedKind } from '../client/resources.ts'
-import {
-  isServiceNeeded,
-  KindCopy,
-  lacksAddress,
-  nodeFilter,
-  withRestoredStatus,
-} from './kind-copy.ts'
+import { KindCopy, lacksAddress, nodeFilter, withRestoredStatus } from './kind-copy.ts'
+import { ServiceFilter } from './service-filter.ts'
 
 let version = 0
 const object = (kind: string, fields: object = {}, labels = {}): RawObject => {
@@ -45,7 +40,7 @@ for (const [title, before, now, isChange] of [
 }
 
 test('a Service that is no load balancer exists for the passes only until its address is taken back', () => {
-  const copy = new KindCopy(RESOURCES.Service, 'default', { isNeeded: isServiceNeeded })
+  const copy = new KindCopy(RESOURCES.Service, 'default', new ServiceFilter())
   const seen = (type: string, ingress: readonly object[]) => {
     copy.put(object('Service', { spec: { type }, status: { loadBalancer: { ingress } } }))
     return copy.take().map((change) => (change.object ? 'changed' : 'removed'))

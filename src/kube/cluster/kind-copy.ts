@@ -1,7 +1,7 @@
 // Pure. Copies of the objects of one kind for the passes: parsed once per version, and reported to a pass
 // once per change. A new version without a difference that Ferrule reads is no change, and neither is one of
 // a Service that gets no address, or of its EndpointSlices.
-import { ALLOCATED_FROM_POOL, LAST_APPLIED } from '../../api/annotations.ts'
+import { LAST_APPLIED } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import {
   type Labels,
@@ -119,6 +119,14 @@ export class KindCopy {
     if (stored && !this.#listed?.has(key)) this.#pending.set(key, stored)
   }
 
+  /** The same for all objects that fit. */
+  reportAll(fits: (object: AnyObject) => boolean): void {
+    for (const key of this.#store.keys()) {
+      const object = this.object(key)
+      if (object && fits(object)) this.report(key)
+    }
+  }
+
   /** Returns the pending changes, each once. */
   take(): ObjectChange[] {
     if (this.#pending.size === 0) return []
@@ -201,17 +209,6 @@ function readByPasses({ object, problems, warnings }: ObjectChange): unknown {
     warnings,
     metadata: { ...metadata, resourceVersion: '', generation: 0 },
   }
-}
-
-/** Most Services are no load balancers. Passes need one of them only while the controller has to take its address back. */
-export function isServiceNeeded({ object }: ObjectChange): boolean {
-  if (object === undefined) return true
-  const { spec, status, metadata } = object as Service
-  const hasTrace =
-    status.loadBalancer.ingress.length > 0 ||
-    ALLOCATED_FROM_POOL in metadata.annotations ||
-    Boolean(status.conditions?.length)
-  return spec.type === 'LoadBalancer' || hasTrace || Boolean(spec.externalIPs?.length)
 }
 
 /**

@@ -133,7 +133,7 @@ for (const [title, given, expected] of [
   [
     'no second address of a status that is not from Ferrule',
     [several('10.0.0.0/29'), web({}, {}, '10.0.0.5', '10.0.0.3')],
-    '10.0.0.0',
+    '10.0.0.5',
   ],
   [
     'the first address of such a status from Ferrule',

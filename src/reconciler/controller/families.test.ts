@@ -49,13 +49,13 @@ test('a Service that names both addresses keeps the one that the pool still has'
 test('a Service keeps its IPv4 address while it asks for an IPv6 address in use', () => {
   const run = started()
   run.apply(service('other', DUAL))
-  assert.equal(run.apply(asks('192.0.2.1,2001:db8:1::')).web, '192.0.2.1 addressInUse')
+  assert.equal(run.apply(asks('192.0.2.1,2001:db8:1::2')).web, '192.0.2.1 addressInUse')
 })
 
 test('a restored Service loses only the address that another one has', () => {
   const restored = service('copy', DUAL, { ips: ['192.0.2.5', '2001:db8:1::1'] })
   assert.deepEqual(started().apply(restored), {
-    copy: '192.0.2.5 2001:db8:1::',
+    copy: '192.0.2.5 2001:db8:1::2',
     web: '192.0.2.1 2001:db8:1::1',
   })
 })

@@ -81,10 +81,10 @@ for (const [way, gate] of Object.entries(WAYS)) {
 
   test(`a Service that asks in ${way} waits until the address is no longer retained`, () => {
     const other = service('old', {}, { namespace: 'shop', ...names(X) })
-    const run = new ControllerRun(edge({ retainFor: '1h' }), other)
+    const run = new ControllerRun(edge({ retainFor: '48h' }), other)
     run.delete(other)
     assert.equal(run.apply(gate()).gate, 'addressRetained')
-    assert.equal(run.after(3_600_000).gate, X)
+    assert.equal(run.after(48 * 3_600_000).gate, X)
     assert.deepEqual(seen(run).answered, [X])
   })
 }

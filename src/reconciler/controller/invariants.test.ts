@@ -9,8 +9,8 @@ import type { Service } from '../../api/core.ts'
 import type { AnyObject } from '../../api/kinds.ts'
 import { refOf } from '../../config/parse.ts'
 import type { World } from '../../config/world.ts'
+import { RecentGifts } from '../../ipam/gifts.ts'
 import { GracePeriods } from '../../ipam/grace-periods.ts'
-import { LastAddresses } from '../../ipam/last-addresses.ts'
 import { hasSeveral, heldAddresses } from '../../ipam/request.ts'
 import { Retention } from '../../ipam/retention.ts'
 import { sharingTermsOf, whyNotShared } from '../../ipam/sharing.ts'
@@ -258,7 +258,7 @@ test('after random changes, the plan equals that of a controller which begins an
     fc.property(fc.array(fc.array(someChange, { maxLength: 3 }), { maxLength: 15 }), (rounds) => {
       const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
       const memo = new ControllerMemo()
-      const [last, lastAnew] = [new LastAddresses(), new LastAddresses()]
+      const [gifts, giftsAnew] = [new RecentGifts(), new RecentGifts()]
       const [grace, graceAnew] = [new GracePeriods(3), new GracePeriods(3)]
       const [retention, retentionAnew] = [new Retention(), new Retention()]
       let now = 0
@@ -267,12 +267,12 @@ test('after random changes, the plan equals that of a controller which begins an
       for (const changes of [pools, ...rounds, [], [], []]) {
         snapshot.update(changes)
         const w = snapshot.world(now++)
-        const plan = planController(w, { previous, memo, last, grace, retention })
+        const plan = planController(w, { previous, memo, gifts, grace, retention })
         assert.deepEqual(
           plan,
           planController(w, {
             previous,
-            last: lastAnew,
+            gifts: giftsAnew,
             grace: graceAnew,
             retention: retentionAnew,
           }),

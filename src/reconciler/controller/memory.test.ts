@@ -44,7 +44,7 @@ for (const [title, objects, expected] of [
   [
     'has a reservation for another one',
     [lan(reservedFor('web', '10.0.0.3')), service('web', DUAL)],
-    '10.0.0.3 fd00:a::',
+    '10.0.0.3 fd00:a::2',
   ],
   [
     'has a reservation in another pool',
@@ -90,9 +90,9 @@ test('a Service that takes a retained address for itself ends the retention', ()
 })
 
 test('the retained addresses of a pool are sorted by time, also after a restart, and expire one by one', () => {
-  const run = new ControllerRun(lan({ retainFor: '2h' }), service('x'), service('y'), service('z'))
+  const run = new ControllerRun(lan({ retainFor: '48h' }), service('x'), service('y'), service('z'))
   run.delete(service('y'))
-  run.now += HOUR
+  run.now += 47 * HOUR
   run.delete(service('z'))
   run.delete(service('x'))
   for (const _ of ['running', 'restarted']) {
@@ -104,20 +104,14 @@ test('the retained addresses of a pool are sorted by time, also after a restart,
   assert.deepEqual(retainedIn(run), ['10.0.0.0 x', '10.0.0.2 z'])
 })
 
-for (const [awayMs, expected] of [
-  [HOUR - 1000, ['10.0.0.0 web']],
-  [HOUR, []],
-] as const) {
-  test(`a pool with retainFor: 1h that was deleted ${awayMs} ms before a status loses its address retains ${expected.length}`, () => {
-    const retaining = lan({ retainFor: '1h' })
-    const run = new ControllerRun(retaining, OTHER, service('web')).withGracePeriod(2 * HOUR)
-    run.delete(retaining)
-    run.after(awayMs)
-    run.delete(service('web'))
-    run.apply(retaining)
-    assert.deepEqual(retainedIn(run), expected)
-  })
-}
+test('a pool that returns retains the address of a Service that was deleted in its absence', () => {
+  const retaining = lan({ retainFor: '1h' })
+  const run = new ControllerRun(retaining, OTHER, service('web')).withGracePeriod(2 * HOUR)
+  run.delete(retaining)
+  run.delete(service('web'))
+  run.apply(retaining)
+  assert.deepEqual(retainedIn(run), ['10.0.0.0 web'])
+})
 
 for (const [title, reservation, expected] of [
   ['its own name', { namespace: 'default', serviceName: 'web' }, ['10.0.0.0 web']],
@@ -276,7 +270,7 @@ test('a Service that returns leaves its former address of a common reservation t
   ]
   const run = new ControllerRun(lan({ reservations }), service('early'))
   run.delete(service('early'))
-  run.apply(lan({ reservations, retainFor: '1h' }), service('late'))
+  assert.equal(run.apply(wants('10.0.0.2', {}, 'late')).late, '10.0.0.2')
   run.delete(service('late'))
   assert.deepEqual(run.apply(service('early')), { early: '10.0.0.3' })
 })
@@ -335,10 +329,10 @@ test('a Service that is deleted while its write is under way has its address ret
 })
 
 test('the old entries that an earlier leader writes late do not shorten or reorder the newer ones', () => {
-  const spec = { addresses: ['10.0.0.0/30'], retainFor: '2h' }
+  const spec = { addresses: ['10.0.0.0/30'], retainFor: '48h' }
   const run = new ControllerRun(pool('a', spec), service('web'))
   run.delete(service('web'))
-  const since = new Date(run.now - HOUR).toISOString()
+  const since = new Date(run.now - 47 * HOUR).toISOString()
   const retained = ['web', 'old'].map((serviceName, at) => ({
     address: `10.0.0.${at}`,
     namespace: 'default',

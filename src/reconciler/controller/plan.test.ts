@@ -10,8 +10,9 @@ import {
 } from '../../../test/support/objects/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
+import { RecentGifts } from '../../ipam/gifts.ts'
 import { GracePeriods } from '../../ipam/grace-periods.ts'
-import { LastAddresses } from '../../ipam/last-addresses.ts'
+import { Retention } from '../../ipam/retention.ts'
 import {
   ControllerMemo,
   type ControllerPlan,
@@ -356,7 +357,7 @@ for (const [title, lbClass, meta] of [
     assert.deepEqual(
       writes.map((one) => [one.key, one.ingress, one.annotation]),
       [
-        ['default/later', [{ ip: '1.2.3.0' }], 'pool1'],
+        ['default/later', [{ ip: '1.2.3.1' }], 'pool1'],
         ['default/web', [], null],
       ],
     )
@@ -526,7 +527,7 @@ test('the status of a pool counts a shared address once', () => {
 })
 
 test('the status of a pool with more than 2^63 - 1 addresses counts down from this maximum', () => {
-  const { pools } = plan([pool('six', ['fd00::/64']), service('web', v6)])
+  const { pools } = plan([pool('six', ['fd00:6::/64']), service('web', v6)])
   assert.equal(pools.get('six')?.availableIPv6, 9223372036854775806n)
 })
 
@@ -551,23 +552,26 @@ for (const [title, meanwhile] of [
   ['it was deleted and created again', [pool('p', ['1.1.1.0/24'])]],
 ] as [string, Given[]][]) {
   test(`a Service gets its last address again after ${title}`, () => {
-    const last = new LastAddresses()
+    const retention = new Retention()
     const given = [pool('p', ['1.1.1.0/24']), service('web'), service('other')]
     const holds = service('web', {}, { ips: ['1.1.1.7'] })
-    plan([pool('p', ['1.1.1.0/24']), holds, service('other')], { last })
-    plan(meanwhile, { last })
-    plan(meanwhile, { last })
-    assert.deepEqual(outcome(plan(given, { last })), { web: '1.1.1.7', other: '1.1.1.0' })
+    plan([pool('p', ['1.1.1.0/24']), holds, service('other')], { retention })
+    plan(meanwhile, { retention })
+    plan(meanwhile, { retention })
+    assert.deepEqual(outcome(plan(given, { retention })), { web: '1.1.1.7', other: '1.1.1.0' })
   })
 }
 
 test('a last address that another Service has is no longer the first choice', () => {
-  const last = new LastAddresses()
+  const retention = new Retention()
   const given = [pool('p', ['1.1.1.0/24']), service('web')]
-  plan(given, { last })
-  plan([given[0]!], { last })
+  plan(given, { retention })
+  plan([given[0]!], { retention })
   const taken = service('other', {}, { ips: ['1.1.1.0'] })
-  assert.deepEqual(outcome(plan([...given, taken], { last })), { other: '1.1.1.0', web: '1.1.1.1' })
+  assert.deepEqual(outcome(plan([...given, taken], { retention })), {
+    other: '1.1.1.0',
+    web: '1.1.1.1',
+  })
 })
 
 const using = (name: string, created: number, ip = '1.2.3.0') =>
@@ -577,7 +581,7 @@ const using = (name: string, created: number, ip = '1.2.3.0') =>
 function running() {
   const memory = {
     memo: new ControllerMemo(),
-    last: new LastAddresses(),
+    gifts: new RecentGifts(),
     grace: new GracePeriods(10_000),
   }
   let previous: ControllerPlan | undefined

@@ -4,7 +4,10 @@
 
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
+import type { ReportedConflict, ReportedNetwork } from '../../api/status-kinds.ts'
+import type { Config } from '../../config/config.ts'
 import { memoize } from '../../config/incremental/memoize.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import { hasFamily } from '../../config/node-network.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
@@ -18,6 +21,13 @@ import {
   isAllocation,
 } from '../../ipam/allocate.ts'
 import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
+import {
+  type ForeignAddress,
+  foreignOfNetwork,
+  networkAddressesIn,
+  type ReportedLan,
+} from '../../ipam/foreign-addresses.ts'
+import type { RecentGifts } from '../../ipam/gifts.ts'
 import type { GracePeriods } from '../../ipam/grace-periods.ts'
 import {
   type ClaimHistory,
@@ -26,13 +36,13 @@ import {
   settleHolders,
   type WaitingService,
 } from '../../ipam/holders.ts'
-import type { LastAddresses } from '../../ipam/last-addresses.ts'
-import { claim, skipInSearches } from '../../ipam/ledger.ts'
-import { chooseNetworks, type NetworkReports } from '../../ipam/network-choice.ts'
-import { checkNewAddresses } from '../../ipam/new-addresses.ts'
+import { claim, skipInSearches, usersOf } from '../../ipam/ledger.ts'
+import { chooseNetworks } from '../../ipam/network-choice.ts'
+import { checkNewAddresses, type TrialEvidence } from '../../ipam/new-addresses.ts'
 import { indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
 import { type PoolStatus, poolStatuses } from '../../ipam/pool-status.ts'
 import { statusAddresses, wantedBy } from '../../ipam/request.ts'
+import type { RetainedEntry } from '../../ipam/retained-entries.ts'
 import { Retention, type RetentionWorld } from '../../ipam/retention.ts'
 import {
   type ServiceCase,
@@ -43,7 +53,7 @@ import {
 } from '../../ipam/service-case.ts'
 import { ServiceTable } from '../../ipam/service-table.ts'
 import { serveInBestOrder } from '../../ipam/serving-order.ts'
-import { type ForeignAddress, type RetainedEntry, SetAside } from '../../ipam/set-aside.ts'
+import { SetAside } from '../../ipam/set-aside.ts'
 import { parseAddress, withoutAddresses } from '../../net/address.ts'
 
 export type { ServiceDecision } from '../../ipam/decision.ts'
@@ -65,14 +75,37 @@ export interface PreviousPass {
   /** Shows which Service changed: when two can no longer share an address, that one loses it. */
   readonly previous?: Pick<ControllerPlan, 'decisions'> | undefined
   readonly memo?: ControllerMemo
-  /** The first choice of a Service without an address. */
-  readonly last?: LastAddresses
+  /** Without them, every address in a status counts as an old one. */
+  readonly gifts?: RecentGifts
   /** Without it, a Service loses an address at once, so the plan shows the final result. */
   readonly grace?: GracePeriods
   /** Without it, only the addresses in the statuses of the pools are retained. */
   readonly retention?: Retention
-  /** Without them, every pool stays in its network. */
-  readonly reports?: NetworkReports | undefined
+  /** Without them, every pool stays in its network, and the gateways and subnets of the nodes are unknown. */
+  readonly reports?: NodeReports | undefined
+  /** Whether a node is elected for the Service on layer 2. */
+  readonly isElected?: ((key: string) => boolean) | undefined
+}
+
+/** The part of a speaker's ConfigurationState that decides about addresses. */
+export interface NodeReport extends ReportedLan {
+  readonly networks?: readonly ReportedNetwork[] | undefined
+  readonly conflicts?:
+    | readonly Pick<ReportedConflict, 'address' | 'mac' | 'isSilent' | 'isSpeaker'>[]
+    | undefined
+}
+
+/** By node. */
+export type NodeReports = ReadonlyMap<string, NodeReport>
+
+/** For a command, which has read the ConfigurationStates. Undefined without a report of a speaker. */
+export function nodeReportsIn(
+  states: readonly { readonly status?: NodeReport & { readonly node?: string | undefined } }[] = [],
+): NodeReports | undefined {
+  const reports = states.flatMap(({ status }) =>
+    status?.node ? [[status.node, status] as const] : [],
+  )
+  return reports.length > 0 ? new Map(reports) : undefined
 }
 
 export type ControllerWorld = RetentionWorld &
@@ -86,9 +119,42 @@ export class ControllerMemo {
   readonly setOf = memoize((names: readonly string[]) => new Set(names))
   readonly apiAddressesOf = memoize((texts: readonly string[]) => new Set(texts))
   readonly asideOf = memoize(
-    (index: PoolIndex, retained: readonly RetainedEntry[], foreign: readonly ForeignAddress[]) =>
-      new SetAside(index, retained, foreign),
+    (index: PoolIndex, retained: readonly RetainedEntry[], ...foreign: ForeignList[]) =>
+      new SetAside(index, retained, foreign.flat()),
   )
+  readonly ofNetwork = memoize(
+    (index: PoolIndex, nodes: World['nodes'], peers: Config['peers'], reports?: NodeReports) =>
+      foreignOfNetwork(networkAddressesIn(index, { nodes, peers }, [...(reports?.values() ?? [])])),
+  )
+  readonly evidenceOf = memoize(evidenceOf)
+  #ofMachines: ForeignList = []
+
+  /** The keys of the Services that keep an address which the network needs. */
+  get usersOfMachines(): string[] {
+    const users = this.#ofMachines.flatMap(({ address }) => usersOf(this.table.ledger, address))
+    return [...new Set(users.map(({ key }) => key))].sort()
+  }
+
+  /** The same list while its addresses stay. Most changes of a Node or a report concern no address. */
+  keepList(ofMachines: ForeignList): ForeignList {
+    this.#ofMachines = keepIdentity(this.#ofMachines, ofMachines)
+    return this.#ofMachines
+  }
+}
+
+type ForeignList = readonly ForeignAddress[]
+
+function evidenceOf(
+  ofNetwork: ForeignList,
+  reports: NodeReports | undefined,
+): Omit<TrialEvidence, 'isAnnounced'> {
+  const conflicts = [...(reports?.values() ?? [])].flatMap(({ conflicts = [] }) => conflicts)
+  // A node that answers defends its address. It stays silent only for a machine that had the address first.
+  const lost = conflicts.filter(({ isSilent, isSpeaker }) => isSilent && !isSpeaker)
+  return {
+    machines: new Map(lost.map(({ address, mac }) => [address, mac])),
+    ofNetwork: new Map(ofNetwork.map(({ address, cause }) => [address.text, cause])),
+  }
 }
 
 export function planController(
@@ -96,10 +162,11 @@ export function planController(
   {
     previous,
     memo = new ControllerMemo(),
-    last,
+    gifts,
     grace,
     retention = new Retention(),
     reports,
+    isElected,
   }: PreviousPass = {},
 ): ControllerPlan {
   const { table } = memo
@@ -109,16 +176,27 @@ export function planController(
   const { deletedPools = new Set() } = world
   const { ledger } = table
   const outcomes: ServiceOutcomes = new Map()
-  const history = { previous: previous?.decisions ?? [], last, now: world.now }
+  const history = { previous: previous?.decisions ?? [], gifts, now: world.now }
   retention.follow(world, index, history.previous)
-  const asideWith = (unsettled: readonly ServiceCase[]) =>
-    memo.asideOf(index, retention.entriesWith({ index, ledger }, unsettled), table.foreign)
+  const ofNetwork = memo.ofNetwork(index, world.nodes, world.config.peers, reports)
+  const asideWith = (unsettled: readonly ServiceCase[]) => {
+    const retained = retention.entriesWith({ index, ledger }, unsettled, world.now)
+    const ofMachines = memo.keepList([...ofNetwork, ...(gifts?.takenIn(index) ?? [])])
+    return memo.asideOf(index, retained, table.foreign, ofMachines)
+  }
   // Holders of one address settle their dispute next, but a Service in its grace period would lose every one.
   const isLeaving = ({ state, request }: ServiceCase) =>
     state.kind === 'seeker' || decisionAt(history.previous, request.key)?.because === 'gracePeriod'
   const asideNow = () => asideWith(table.unsettled.filter(isLeaving))
-  const gifts = { last, pools: world.config.pools, after: world.now - (grace?.periodMs ?? 0) }
-  checkNewAddresses({ table, index, asideNow }, retention.changes, gifts)
+  const evidence: TrialEvidence = {
+    ...memo.evidenceOf(ofNetwork, reports),
+    // The controller does not follow the routes, so any running speaker may have sent one.
+    isAnnounced: (key, { bgp, l2 }) =>
+      (bgp.length > 0 && Boolean(reports?.size)) || (l2.length > 0 && Boolean(isElected?.(key))),
+  }
+  const { now, config } = world
+  const recent = { gifts, evidence, pools: config.pools, now, after: now - (grace?.periodMs ?? 0) }
+  checkNewAddresses({ table, index, asideNow }, retention.changes, recent)
   const waiting = settleHolders(ledger, table, history, outcomes)
   retention.settle(world, ledger)
   const aside = asideWith(table.unsettled)
@@ -127,9 +205,22 @@ export function planController(
   grace?.begin(world, history.previous)
   serveWaiting(inventory, waiting, { ...history, grace }, outcomes)
   const { decisions, writes, served } = table.resultOf(outcomes)
-  last?.note(decisions, world.now, world.config.pools)
+  if (gifts) noteGifts(gifts, { outcomes, aside }, world)
   const pools = poolStatuses(inventory, served, chooseNetworks(world, reports))
   return { decisions, writes, pools, problems: world.problems }
+}
+
+function noteGifts(
+  gifts: RecentGifts,
+  { outcomes, aside }: { outcomes: ServiceOutcomes; aside: SetAside },
+  { now, config }: ControllerWorld,
+): void {
+  for (const [{ request }, { decision }] of outcomes) {
+    if (decision.fresh.length === 0) continue
+    const own = textsOfAddresses(aside.ownOf(request)?.addresses ?? wantedBy(request))
+    const chosen = decision.fresh.filter((text) => !own.includes(text))
+    gifts.note(decision, chosen, { at: now, pools: config.pools })
+  }
 }
 
 /** `ServiceTable` starts again when a field is another object, so each must stay the same while its content does. */
@@ -157,7 +248,7 @@ function allocationContextOf(
 function serveWaiting(
   inventory: AddressInventory,
   waiting: readonly WaitingService[],
-  { previous, last, grace }: ClaimHistory & { readonly grace: GracePeriods | undefined },
+  { previous, grace }: ClaimHistory & { readonly grace: GracePeriods | undefined },
   outcomes: ServiceOutcomes,
 ): void {
   let left = waiting
@@ -168,26 +259,31 @@ function serveWaiting(
       return !outcome
     })
   }
-  const lastOf = ({ serviceCase }: WaitingService) => last?.of(serviceCase.request.key) ?? []
-  const again = (service: WaitingService) => serveAgain(inventory, service, lastOf(service))
-  const isWriting = ({ serviceCase }: WaitingService) =>
-    decisionAt(previous, serviceCase.request.key)?.fresh.length
-  const namesOneOf = ({ serviceCase }: WaitingService, addresses: readonly string[]) =>
-    wantedBy(serviceCase.request).some(({ text }) => addresses.includes(text))
+  const decidedFor = ({ serviceCase }: WaitingService) =>
+    decisionAt(previous, serviceCase.request.key)
+  const again = (service: WaitingService) => {
+    const { fresh = [], addresses = [] } = decidedFor(service) ?? {}
+    return fresh.length > 0 && serveAgain(inventory, service, addresses)
+  }
+  const namesItsLast = (service: WaitingService) => {
+    const { request } = service.serviceCase
+    return wantedBy(request).some(
+      (at) =>
+        decidedFor(service)?.addresses.includes(at.text) || inventory.aside.hasLost(request, at),
+    )
+  }
   const namesAny = ({ serviceCase }: WaitingService) => wantedBy(serviceCase.request).length > 0
   const named = (service: WaitingService) => namesAny(service) && serveIfAble(inventory, service)
   const hasOwn = ({ serviceCase }: WaitingService) => inventory.aside.ownOf(serviceCase.request)
 
   step((service) => grace?.keep(inventory, service))
   // The write of the last plan may have arrived already.
-  step((service) => Boolean(isWriting(service)) && again(service))
+  step(again)
   // Of two Services that name one address, the one that had it last gets it.
-  step((service) => namesOneOf(service, lastOf(service)) && named(service))
+  step((service) => namesItsLast(service) && named(service))
   step(named)
   step((service) => !namesAny(service) && moveForBoth(inventory, service, grace))
-  // Return previous addresses first, or a new Service could take them.
-  step(again)
-  // Another Service may share such an address only after its owner has it.
+  // Services get their own addresses first, or a new Service could take them from a full pool, or take their ports.
   step((service) => hasOwn(service) && serveIfAble(inventory, service))
   const takingAny = left.filter((service) => !namesAny(service))
   const served = serveInBestOrder(inventory, takingAny, (service) => serve(inventory, service))
@@ -199,7 +295,7 @@ function serveWaiting(
   step((service) => serve(inventory, service))
 }
 
-/** Gives a Service the addresses that it had last. Undefined when it cannot have them. */
+/** Gives a Service the addresses of the last plan. Undefined when it cannot have them. */
 function serveAgain(
   inventory: AddressInventory,
   waiting: WaitingService,
@@ -239,10 +335,11 @@ function give(
   { serviceCase, kept, loss }: WaitingService,
   answer: Allocation,
 ): ServiceOutcome {
-  const { pool, addresses } = answer
+  const { pool, addresses, passedOver } = answer
   claim(inventory.ledger, pool, withoutAddresses(addresses, kept), serviceCase.request)
   const cause = whyOnlyOne(inventory, serviceCase, answer)
-  return settleService(serviceCase, { addresses: textsOfAddresses(addresses), pool, loss, cause })
+  const texts = textsOfAddresses(addresses)
+  return settleService(serviceCase, { addresses: texts, pool, loss, cause, passedOver })
 }
 
 /** The reason why a Service with PreferDualStack got one IP family only. The next pass finds the same reason. */

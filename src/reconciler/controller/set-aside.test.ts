@@ -306,7 +306,7 @@ test('only a Service of the same namespace gets a retained address by asking for
 test('an earlier user of an address does not get it while it is retained for a later one', () => {
   const run = new ControllerRun(pool('a', RANGE), service('early'))
   run.delete(service('early'))
-  run.apply(retaining(), service('late'))
+  run.apply(retaining(), service('late', {}, wants('10.0.0.0')))
   run.delete(service('late'))
   assert.deepEqual(run.apply(service('early')), { early: '10.0.0.1' })
 })
@@ -358,7 +358,7 @@ test('the address of another class is not available, until its Service is delete
 })
 
 test('a shared address is retained for all its Services, and counts once', () => {
-  const [tcp, udp] = [sharer('tcp', 1), sharer('udp', 2, { namespace: 'shop' })]
+  const [tcp, udp] = [sharer('tcp', 1), sharer('udp', 2)]
   const run = new ControllerRun(retaining(), tcp, udp)
   run.delete(tcp)
   assert.equal(run.apply(sharer('same-port', 1))['same-port'], '10.0.0.1')
@@ -366,7 +366,7 @@ test('a shared address is retained for all its Services, and counts once', () =>
   assert.partialDeepStrictEqual(run.pool('a'), { unusedRetained: 1, availableIPv4: 2n })
   run.restart()
   assert.equal(run.apply(tcp).tcp, '10.0.0.0')
-  assert.equal(run.apply(udp)['shop/udp'], '10.0.0.0')
+  assert.equal(run.apply(udp).udp, '10.0.0.0')
   assert.deepEqual(run.pool('a').retained, [])
 })
 
@@ -464,7 +464,7 @@ test('a restored status does not end the grace period of another Service', () =>
 })
 
 for (const [age, expected, events] of [
-  [9_999, { other: '10.0.0.1', web: '10.0.0.0' }, []],
+  [9_999, { other: '10.0.0.2', web: '10.0.0.0' }, []],
   [10_000, { other: '10.0.0.0', web: '10.0.0.1' }, ['ReservationMismatch', 'ReservationMismatch']],
 ] as const) {
   test(`a reservation that comes ${age} ms after its Service leads to ${expected.web}`, () => {

@@ -154,7 +154,7 @@ test('a higher count keeps the present addresses, and waits until there are enou
     web({}),
   )
   assert.equal(run.apply(web({ [COUNT]: '3' })).web, '10.0.0.2 tooFewAddresses')
-  assert.equal(run.delete(service('a')).web, '10.0.0.2 10.0.0.0 10.0.0.3')
+  assert.equal(run.delete(service('a')).web, '10.0.0.2 10.0.0.3 10.0.0.0')
 })
 
 test('a lower count drops the last addresses of each family', () => {

@@ -4,15 +4,23 @@ import { ADDRESS_POOL, LOAD_BALANCER_IPS, userAnnotation } from '../../api/annot
 import type { Service } from '../../api/core.ts'
 import { labelValue } from '../../api/fields/selector.ts'
 import { didYouMean, nearest } from '../../config/nearest.ts'
+import { hasFamily } from '../../config/node-network.ts'
 import { refOfKind } from '../../config/objects.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import { hasServedClass, serviceKey, type World } from '../../config/world.ts'
-import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
+import { poolsBefore } from '../../ipam/allocate.ts'
+import { decisionAt, printConsidered, type ServiceDecision } from '../../ipam/decision.ts'
 import { indexPools, type PoolIndex, poolHolding } from '../../ipam/pool-index.ts'
-import { type AddressRequest, addressRequestOf, heldAddresses } from '../../ipam/request.ts'
+import {
+  type AddressRequest,
+  addressRequestOf,
+  heldAddresses,
+  wantedBy,
+} from '../../ipam/request.ts'
 import { reservationMismatches } from '../../ipam/reservation-mismatch.ts'
 import { isReservedFor, SetAside } from '../../ipam/set-aside.ts'
 import { parseAddress } from '../../net/address.ts'
+import { someNames } from '../../program/words.ts'
 
 /** `others` are more Services that it concerns. */
 type Remark = readonly [path: string, code: string, message: string, others?: readonly string[]]
@@ -45,6 +53,7 @@ export function remarksOnAddresses(
   })
   return [
     ...ofServices,
+    ...passedOverPools({ services, lbClass }, index, decisions),
     ...[...services.values()].flatMap((service) => ignoredRequest(service, index, lbClass)),
     ...misspeltNames(aside, decisions, namespace),
     ...config.pools.flatMap(({ kind, name }): Problem[] => {
@@ -54,6 +63,31 @@ export function remarksOnAddresses(
       return [{ ...problem, severity: 'note' }]
     }),
   ]
+}
+
+/** An event tells why when the Service gets its address. This note lasts, because the other pool may be a public one. */
+function passedOverPools(
+  { services, lbClass }: Pick<AddressWorld, 'services' | 'lbClass'>,
+  index: PoolIndex,
+  decisions: readonly ServiceDecision[],
+): Problem[] {
+  if (!index.automatic[0]?.pinned) return []
+  return decisions.flatMap(({ key, pool: name = '', passedOver }): Problem[] => {
+    const [service, pool] = [services.get(key), index.byName.get(name)]
+    if (!service || !pool) return []
+    const request = addressRequestOf(service, index, lbClass)
+    if (request.pool !== '' || wantedBy(request).length > 0 || pool.pinned) return []
+    const own = poolsBefore(index, pool, request).filter(
+      (other) => !other.disabled && request.families?.every((family) => hasFamily(other, family)),
+    )
+    if (own.length === 0) return []
+    const why = passedOver
+      ? printConsidered(passedOver)
+      : `pool ${someNames(own.map(({ name }) => `"${name}"`))} was full or missing at the time`
+    const message = `has an address of pool "${name}" instead of its own (${why}); to choose, name the pool in metallb.io/address-pool`
+    const problem = problemAt(refOfKind(service, 'Service'), '', 'pool-passed-over', message)
+    return [{ ...problem, severity: 'note', services: [key] }]
+  })
 }
 
 const printClass = (name: string): string =>

@@ -1,19 +1,13 @@
-// Pure. Warnings and notes about pools that do not fit the network of the nodes: a pool with an address that the network needs,
-// and one on the wrong side of a subnet's border. The speakers report their subnets. Without them, each is taken for a /24 or /64.
+// Pure. Warnings and notes about pools that do not fit the network of the nodes: a Service with an address that the network needs,
+// and a pool on the wrong side of a subnet's border. The speakers report their subnets. Without them, each is taken for a /24 or /64.
 import { includesNode, type Pool } from '../../config/config.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import { internalAddresses, type World } from '../../config/world.ts'
 import type { ServiceDecision } from '../../ipam/decision.ts'
+import { type NetworkAddress, networkAddressesIn } from '../../ipam/foreign-addresses.ts'
 import { indexPools, poolHolding } from '../../ipam/pool-index.ts'
-import { type Address, addressOf, parseAddress, widthOf } from '../../net/address.ts'
-import {
-  contains,
-  lastBits,
-  overlaps,
-  type Prefix,
-  parseCidr,
-  prefixAround,
-} from '../../net/prefix.ts'
+import { type Address, parseAddress } from '../../net/address.ts'
+import { contains, overlaps, type Prefix, parseCidr, prefixAround } from '../../net/prefix.ts'
 import { someNames } from '../../program/words.ts'
 import {
   type NodeNetwork,
@@ -25,7 +19,7 @@ import {
 
 type NetworkWorld = Pick<World, 'config' | 'nodes' | 'namespace' | 'apiAddresses'>
 
-/** `decisions` only name the Services that a remark concerns. */
+/** `decisions` need only have the Services that a remark may concern. */
 export function remarksOnNetwork(
   world: NetworkWorld,
   states: readonly NodeNetwork[],
@@ -34,12 +28,19 @@ export function remarksOnNetwork(
   const subnets = subnetsOf(world, states)
   const usersOf = Map.groupBy(decisions, ({ pool }) => pool)
   const index = indexPools(world.config.pools)
-  const neededIn = Map.groupBy(neededAddresses(world, states, subnets), ({ address }) =>
-    poolHolding(index, address),
+  const needed = networkAddressesIn(
+    index,
+    { nodes: world.nodes, peers: world.config.peers },
+    states,
+  )
+  const neededIn = Map.groupBy(needed, ({ pool }) => pool)
+  const apiIn = Map.groupBy(world.apiAddresses ?? [], (text) =>
+    poolHolding(index, parseAddress(text)!),
   )
   return world.config.pools.flatMap((pool) => {
     const found = [
-      ...takesNeeded(pool, neededIn.get(pool) ?? []),
+      ...usesNeeded(neededIn.get(pool) ?? [], usersOf.get(pool.name) ?? []),
+      ...hasApiServer(apiIn.get(pool) ?? []),
       ...misfits(pool, subnets),
       ...(subnets.isGuessed ? [] : nodesOutsideSubnet(pool, subnets.byNode)),
       ...routedInterfaces(pool, states),
@@ -77,91 +78,45 @@ const distinct = (subnets: readonly Prefix[]): Prefix[] => [
   ...new Map(subnets.map((subnet) => [subnet.text, subnet])).values(),
 ]
 
-interface NeededAddress {
-  readonly address: Address
-  readonly code: 'pool-has-node' | 'pool-has-router' | 'pool-has-broadcast' | 'pool-has-api-server'
-  /** Such as `node n1`. */
-  readonly owner: string
-  readonly isGuessed?: boolean
-}
-
-function neededAddresses(
-  { nodes, config, apiAddresses = [] }: NetworkWorld,
-  states: readonly NodeNetwork[],
-  { byNode, isGuessed }: NodeSubnets,
-): NeededAddress[] {
-  const ofNodes = [...nodes].flatMap(([name, node]) =>
-    internalAddresses(node).map(
-      (address): NeededAddress => ({ address, code: 'pool-has-node', owner: `node ${name}` }),
-    ),
-  )
-  const router = (address: Address | undefined, owner: string): NeededAddress[] =>
-    address ? [{ address, code: 'pool-has-router', owner }] : []
-  const gateways = states.flatMap(({ gateways = [] }) => gateways)
-  // RFC 3021: a /31 has no broadcast address.
-  const broadcasts = distinct([...byNode.values()].flat())
-    .filter(({ family, length }) => family === 4 && length <= 30)
-    .map((subnet): NeededAddress => {
-      const owner = `${isGuessed ? 'probably ' : ''}the broadcast address of ${subnet.text}`
-      return {
-        address: addressOf(4, lastBits(subnet)),
-        code: 'pool-has-broadcast',
-        owner,
-        isGuessed,
-      }
-    })
-  const all = [
-    ...broadcasts,
-    ...config.peers.flatMap(({ name, peerAddress }) => router(peerAddress, `BGPPeer ${name}`)),
-    ...gateways.flatMap((text) => router(parseAddress(text), 'the default gateway')),
-    ...ofNodes,
-    ...apiAddresses.map(
-      (text): NeededAddress => ({
-        address: parseAddress(text)!,
-        code: 'pool-has-api-server',
-        owner: 'the API server',
-      }),
-    ),
-  ]
-  return [...new Map(all.map((needed) => [needed.address.text, needed])).values()]
-}
-
-const EFFECTS = {
-  'pool-has-node':
-    'A Service with such an address is served by that node alone, and takes these ports from it',
-  'pool-has-router':
-    'A Service with such an address gets no traffic, and its ports of the router become unreachable for the nodes',
-  'pool-has-broadcast': 'Clients in the subnet cannot reach a Service with such an address',
-  'pool-has-api-server':
-    'The controller keeps it from Services only while it finds a Pod of "ferrule vip"',
+const CODES = {
+  node: 'pool-has-node',
+  router: 'pool-has-router',
+  subnet: 'pool-has-broadcast',
 } as const
 
-function takesNeeded(pool: Pool, needed: readonly NeededAddress[]): PoolRemark[] {
-  const isNamed = ({ address }: NeededAddress): boolean =>
-    pool.blocks.some(
-      ({ prefixes: [first, second] }) =>
-        !second && first!.length === widthOf(address.family) && contains(first!, address),
-    ) ||
-    (pool.reservations ?? []).some(({ addresses }) =>
-      addresses.some(({ text }) => text === address.text),
-    )
-  return [...Map.groupBy(needed, ({ code }) => code)].map(([code, alike]) => {
-    const list = someNames(
-      alike.map(({ address, owner }) => `${address.text} (${owner})`),
-      3,
-    )
-    // Small installations put a Service on the address of a node on purpose.
-    const mayBeMeant = alike.every(
-      (some) => some.isGuessed || (code === 'pool-has-node' && isNamed(some)),
-    )
+const EFFECTS = {
+  node: 'That node alone serves the Service, and loses these ports to it',
+  router: 'The Service gets no traffic, and the nodes cannot reach these ports of the router',
+  subnet: 'Clients in the subnet may not reach the Service',
+} as const
+
+/** The controller gives out no such address, unless it is meant. But a Service keeps one that it got before. */
+function usesNeeded(
+  needed: readonly NetworkAddress[],
+  users: readonly ServiceDecision[],
+): PoolRemark[] {
+  const inUse = new Set(needed.length > 0 ? users.flatMap(({ addresses }) => addresses) : [])
+  const used = needed.filter(({ address, isMeant }) => isMeant || inUse.has(address.text))
+  return [...Map.groupBy(used, ({ role }) => role)].map(([role, alike]) => {
+    const owners = alike.map(({ address, owner }) => `${address.text} (${owner})`)
     const texts = new Set(alike.map(({ address }) => address.text))
+    const isMeant = alike.every((some) => some.isMeant)
+    const remedy = isMeant ? '' : '; name another address in metallb.io/loadBalancerIPs'
     return {
-      code,
-      severity: mayBeMeant ? 'note' : 'warning',
-      message: `contains ${list}. ${EFFECTS[code]}; use a range without it`,
+      code: CODES[role],
+      severity: isMeant ? 'note' : 'warning',
+      message: `${isMeant ? 'may give' : 'has given'} ${someNames(owners, 3)} to a Service. ${EFFECTS[role]}${remedy}`,
       concerns: ({ text }) => texts.has(text),
     }
   })
+}
+
+function hasApiServer(own: readonly string[]): PoolRemark[] {
+  if (own.length === 0) return []
+  const list = someNames(own.map((text) => `${text} (the API server)`))
+  const message = `contains ${list}. The controller keeps it from Services only while it finds a Pod of "ferrule vip"; use a range without it`
+  const concerns = ({ text }: Address) => own.includes(text)
+  return [{ code: 'pool-has-api-server', severity: 'warning', message, concerns }]
 }
 
 /** Each can be meant: a router may have a static route to the LAN, and all clients may be behind a router. */

@@ -1,15 +1,16 @@
 // A controller with all its memory and a clock that the test sets. Its writes arrive at once, also those to pools.
 import type { AnyObject } from '../../../src/api/kinds.ts'
 import { refOf } from '../../../src/config/parse.ts'
+import { RecentGifts } from '../../../src/ipam/gifts.ts'
 import { GracePeriods } from '../../../src/ipam/grace-periods.ts'
-import { LastAddresses } from '../../../src/ipam/last-addresses.ts'
-import type { NetworkReports } from '../../../src/ipam/network-choice.ts'
 import { Retention } from '../../../src/ipam/retention.ts'
 import { writtenPoolStatus } from '../../../src/kube/source.ts'
 import { WorldSnapshot } from '../../../src/process/snapshot.ts'
 import {
   ControllerMemo,
   type ControllerPlan,
+  type NodeReport,
+  type NodeReports,
   planController,
   withAddressesGiven,
 } from '../../../src/reconciler/controller/plan.ts'
@@ -17,7 +18,7 @@ import { NAMESPACE } from './build.ts'
 
 const newMemory = (gracePeriodMs = 0) => ({
   memo: new ControllerMemo(),
-  last: new LastAddresses(),
+  gifts: new RecentGifts(),
   grace: new GracePeriods(gracePeriodMs),
   retention: new Retention(),
 })
@@ -27,7 +28,9 @@ export class ControllerRun {
   #gracePeriodMs = 0
   memory = newMemory()
   plan: ControllerPlan | undefined
-  #reports: NetworkReports | undefined
+  #reports: NodeReports | undefined
+  /** The keys of the Services that a node is elected for on layer 2. */
+  readonly elected = new Set<string>()
   readonly snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
 
   constructor(...objects: AnyObject[]) {
@@ -60,7 +63,16 @@ export class ControllerRun {
       const [network = '', name = 'eth0'] = text.split('=').reverse()
       return { network, interface: name }
     }
-    this.#reports = new Map(Object.entries(networks).map(([node, all]) => [node, all.map(parse)]))
+    const reports = Object.entries(networks).map(([node, all]) => [
+      node,
+      { networks: all.map(parse) },
+    ])
+    return this.reportStates(Object.fromEntries(reports))
+  }
+
+  /** By node. */
+  reportStates(reports: Record<string, NodeReport>) {
+    this.#reports = new Map(Object.entries(reports))
     return this.pass()
   }
 
@@ -85,6 +97,7 @@ export class ControllerRun {
         ...this.memory,
         previous: this.plan,
         reports: this.#reports,
+        isElected: (key) => this.elected.has(key),
       })
       this.plan = plan
       const { services } = withAddressesGiven(world, plan)
