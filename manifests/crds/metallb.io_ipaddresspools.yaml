@@ -323,8 +323,9 @@ spec:
                       - message: a reservation needs either serviceName or serviceSelector
                         rule: has(self.serviceName) != has(self.serviceSelector)
                 retainFor:
-                  description: "Keeps an address for this long after its Service is deleted or loses it, so that a
-                    Service of the same namespace and name gets it back. Default: 0s."
+                  description: "Keeps an address for this long after its Service is deleted or loses it, even if the
+                    pool is full. A Service of the same namespace and name gets it back. Default:
+                    0s, with which a lost address is only the last one that the pool gives out."
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
@@ -345,6 +346,12 @@ spec:
                   type: integer
                   minimum: 1
                   maximum: 16
+                maxAddressesPerNamespace:
+                  description: "The most addresses of each IP family that the Services of one namespace get from this
+                    pool. A shared address counts once, and so does one that `retainFor` keeps. A
+                    lower value takes no address away. Default: no limit."
+                  type: integer
+                  minimum: 1
                 udpHandover:
                   description: Keeps the UDP flows of this pool alive, too, when an address moves to another node.
                     Needs speakers with `--handover`. Every node then stores every flow.
@@ -385,7 +392,8 @@ spec:
                   type: integer
                   format: int64
                 availableIPv4:
-                  description: IPv4 addresses of the pool that are neither in use, reserved nor retained.
+                  description: IPv4 addresses of the pool that are neither in use, reserved, kept by `retainFor`, nor
+                    needed by the network.
                   type: integer
                   format: int64
                 availableIPv6:
@@ -393,8 +401,8 @@ spec:
                   type: integer
                   format: int64
                 retained:
-                  description: The addresses that wait for their Services because of `retainFor`, newest first. A
-                    shared address has an entry for each Service.
+                  description: The addresses that Services have lost within the last day or within `retainFor`, newest
+                    first. A shared address has an entry for each Service.
                   type: array
                   items:
                     type: object
