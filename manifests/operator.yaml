@@ -2899,6 +2899,12 @@ spec:
                       - namespace
                       - serviceName
                       - since
+                sharers:
+                  description: A digest of each Service that shares an address with another namespace. If two of them can no
+                    longer share, it tells a new controller which one has changed.
+                  type: array
+                  items:
+                    type: string
                 nodeNetworks:
                   description: The result of `nodeNetwork`, for each of its IP families.
                   type: array

@@ -35,8 +35,9 @@ import { RUNNING_FLAGS_HELP } from '../program/component-flags.ts'
 import { booleanFlag, type FlagValues, onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { oneLine, print, warn } from '../program/print.ts'
-import { nodeReportsIn, planController } from '../reconciler/controller/plan.ts'
+import { planController } from '../reconciler/controller/plan.ts'
 import { mergeRemarks, remarksOnSetUp } from '../report/remarks/set-up.ts'
+import { networkReportsIn } from '../report/reported-networks.ts'
 import { readStates } from '../report/reported-states.ts'
 
 const FLAGS = {
@@ -143,7 +144,9 @@ async function findingsIn(reader: ObjectReader, flags: FlagValues<typeof FLAGS>)
   const problems = read.problems.filter((some) => !isUnread(some) || some.name !== 'endpointslices')
   snapshot.update(read.changes, problems)
   const world = snapshot.world(Date.now())
-  const { decisions } = planController(world, { reports: nodeReportsIn(read.states) })
+  const { decisions } = planController(world, {
+    reports: read.states?.length ? networkReportsIn(read.states) : undefined,
+  })
   const findings = [
     ...problemsWithNodes(world, world.nodes.keys()),
     ...(await problemsOfTexts(writtenTexts(snapshot.admissionContext().objects), world)),

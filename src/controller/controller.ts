@@ -50,7 +50,7 @@ export interface ControllerEdges {
   readonly conditions?: 'write' | 'remove' | undefined
   readonly cluster?: Pick<ClusterWatch, 'follow' | 'onChange' | 'status' | 'verdicts'> | undefined
   readonly history?: Pick<ClusterWatch, 'follow'> | undefined
-  readonly networks?: Pick<NetworkWatch, 'onChange' | 'reports' | 'isElected'> | undefined
+  readonly networks?: Pick<NetworkWatch, 'onChange' | 'reports' | 'isAnswered'> | undefined
 }
 
 /** A timer cannot wait for more than 24 days, and does not follow the clock of the day. */
@@ -144,7 +144,7 @@ export class Controller implements ProcessComponent {
       grace: this.#grace,
       retention: this.#retention,
       reports: networks?.reports,
-      isElected: networks?.isElected,
+      isAnswered: networks?.isAnswered,
     })
     const { writes, dueAt } = this.#writesOf(world, plan)
     const waits = [dueAt, this.#grace.dueAt, this.#retention.dueAt].flatMap((at) =>

@@ -1,7 +1,5 @@
 // Follows what the speakers know about addresses: the networks and gateways of their nodes, the machines that answer for an
-// address, and the Services that they are elected for on layer 2.
-import * as z from 'zod'
-import { ReportedConflict, ReportedNetwork } from '../api/status-kinds.ts'
+// address, and the Services that they answer for on layer 2.
 import { sameValue } from '../config/incremental/same.ts'
 import { ReportFiles } from '../folder/report-files.ts'
 import type { Client } from '../kube/client/client.ts'
@@ -10,6 +8,7 @@ import { claimIn, type ServiceReport } from '../kube/cluster/service-reports.ts'
 import { watchCollection } from '../kube/watch/collection.ts'
 import type { Log } from '../program/log.ts'
 import type { NodeReports } from '../reconciler/controller/plan.ts'
+import { networkReportIn } from '../report/reported-networks.ts'
 
 export interface NetworkWatchOptions {
   /** Undefined for a folder. */
@@ -25,37 +24,14 @@ const FOLDER_EVERY_MS = 1_000
 /** A controller that starts waits so long for the reports. A slow list must not keep Services from their addresses. */
 const FIRST_LIST_MS = 1_000
 
-const texts = z.array(z.string()).optional()
-const conflict = ReportedConflict.pick({
-  address: true,
-  mac: true,
-  isSilent: true,
-  isSpeaker: true,
-})
-
-/** A later version may add fields. */
-const NodeState = z
-  .object({
-    status: z.object({
-      node: z.string(),
-      networks: z.array(ReportedNetwork.strip()).optional(),
-      subnets: texts,
-      gateways: texts,
-      conflicts: z.array(conflict.strip()).optional(),
-    }),
-  })
-  .transform(({ status: { node, ...report } }) => [node, report] as const)
-
-const reportIn = (state: unknown) => NodeState.safeParse(state).data
-
 export class NetworkWatch implements Disposable {
   readonly #options: NetworkWatchOptions
   readonly #stop = new AbortController()
   #reports: NodeReports | undefined
   /** The keys of the Services with a ServiceL2Status. Undefined until the first question. */
-  #elected: ReadonlySet<string> | undefined
+  #answered: ReadonlySet<string> | undefined
   #onChange = (): void => {}
-  /** False while no pass has asked about an election since the last change. Then the next one needs no pass either. */
+  /** False while no pass has asked about an answer since the last change. Then the next one needs no pass either. */
   #isAsked = false
 
   constructor(options: NetworkWatchOptions) {
@@ -72,7 +48,7 @@ export class NetworkWatch implements Disposable {
     const watch = new NetworkWatch(options)
     const { promise, resolve } = Promise.withResolvers<void>()
     const timer = setTimeout(resolve, FIRST_LIST_MS)
-    watch.#watch('ConfigurationState', reportIn, (kept) => {
+    watch.#watch('ConfigurationState', networkReportIn, (kept) => {
       const reports = kept && new Map(kept)
       resolve()
       if (sameValue(reports, watch.#reports)) return
@@ -89,18 +65,18 @@ export class NetworkWatch implements Disposable {
   }
 
   /** The first question begins the watch, so a controller that gives no new address on layer 2 has none. */
-  readonly isElected = (key: string): boolean => {
-    if (!this.#elected) {
-      this.#elected = new Set()
+  readonly isAnswered = (key: string): boolean => {
+    if (!this.#answered) {
+      this.#answered = new Set()
       const serviceOf = (status: unknown) => claimIn(status as ServiceReport)?.service
       this.#watch('ServiceL2Status', serviceOf, (kept) => {
-        this.#elected = new Set(kept)
+        this.#answered = new Set(kept)
         if (this.#isAsked) this.#onChange()
         this.#isAsked = false
       })
     }
     this.#isAsked = true
-    return this.#elected.has(key)
+    return this.#answered.has(key)
   };
 
   [Symbol.dispose](): void {

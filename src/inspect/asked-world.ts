@@ -15,10 +15,10 @@ import { oneLine, warn } from '../program/print.ts'
 import { someNames } from '../program/words.ts'
 import {
   type ControllerPlan,
-  nodeReportsIn,
   planController,
   withAddressesGiven,
 } from '../reconciler/controller/plan.ts'
+import { networkReportsIn } from '../report/reported-networks.ts'
 import type { SessionReport } from '../report/session-states.ts'
 import type { SpeakerReports } from '../report/verdict/evidence.ts'
 import type { ObjectReader, ObjectsQuestion, ObjectsRead, ReportFilter } from './object-reader.ts'
@@ -86,7 +86,9 @@ export function buildWorld(
   }
   snapshot.update(changes, problems)
   const world = snapshot.world(Date.now())
-  const allocation = planController(world, { reports: nodeReportsIn(states) })
+  const allocation = planController(world, {
+    reports: states?.length ? networkReportsIn(states) : undefined,
+  })
   const unread = problems.filter(isUnread)
   const withAddresses = isLive ? world : withAddressesGiven(world, allocation)
   return { allocation, unread, world: withAddresses, speakers, states, running }

@@ -737,8 +737,8 @@ test('a missing address is named, and only warnings that may explain it are prin
   const { findings, page, status } = ask([...BGP, DUAL], reports)
   assert.equal(page.headline.text, 'No node announces 2001:db8::1 of default/web')
   assert.match(status, /no BGPPeer of its advertisements carries IPv6/)
-  assert.ok(findings.remarks.some(({ code }) => code === 'pool-has-broadcast'))
-  assert.doesNotMatch(status, /broadcast/)
+  assert.ok(findings.remarks.some(({ code }) => code === 'pool-inside-subnet'))
+  assert.doesNotMatch(status, /inside the subnet/)
   const other = [
     service('b', { clusterIPs: ['10.96.0.2', 'fd00::2'] }, { ips: ['192.0.2.2', '2001:db8::2'] }),
   ]

@@ -7,7 +7,7 @@ import type { AddressLoss } from './address-state.ts'
 import type { ConsideredPool } from './allocate.ts'
 import { type AddressCause, type ControllerReason, controllerSentence } from './reasons.ts'
 import { type AddressRequest, isMetBy } from './request.ts'
-import { digestOfTerms } from './sharing.ts'
+import { printSharingTerms } from './sharing.ts'
 
 export interface ExplainedReason {
   readonly because: ControllerReason
@@ -38,7 +38,7 @@ export interface ServiceDecision extends Partial<ExplainedReason> {
   readonly passedOver?: readonly ConsideredPool[]
   /** How the addresses that it keeps contradict a reservation. */
   readonly mismatch?: string
-  /** Equal texts mean that nothing about sharing changed. Empty for a Service that shares with no other. */
+  /** Its sharing terms as text. Equal texts mean that nothing about sharing changed. */
   readonly terms: string
   /** Its annotations with the deprecated prefix. */
   readonly deprecated: readonly string[]
@@ -86,9 +86,6 @@ export function printConsidered(considered: readonly ConsideredPool[]): string {
 export const identityOf = ({ metadata }: Service): string =>
   metadata.uid ?? `${metadata.namespace}/${metadata.name}`
 
-export const termsOfDecision = ({ terms }: AddressRequest): string =>
-  terms.sharing && digestOfTerms(terms)
-
 export interface AddressOutcome {
   readonly addresses: readonly string[]
   readonly pool?: string | undefined
@@ -119,7 +116,7 @@ export function decisionOf(
     ...(loss ? { lost: { addresses: loss.addresses, ...withSentence(loss) } } : {}),
     ...(mismatch && { mismatch }),
     ...(passedOver && { passedOver }),
-    terms: termsOfDecision(request),
+    terms: printSharingTerms(request.terms),
     deprecated: deprecatedAnnotations(service.metadata.annotations),
     ...(unknown.length > 0 && { unknownAnnotations: unknown }),
   }

@@ -10,7 +10,7 @@ import { type PoolIndex, poolHolding } from './pool-index.ts'
 /** After this time the API server has given up every write of an earlier leader, and the address counts as in use. */
 const GIVEN_MS = 60_000
 
-/** A node probes a new address when it is elected. If it has reported no other machine after this time, the Service answers. */
+/** A node may answer on one interface, or send a route, a moment before it reports a machine on another interface. */
 const PROBED_MS = 10_000
 
 /** The searches skip the address of a machine for so long. It may be a laptop that leaves. */
@@ -36,7 +36,12 @@ export interface AddressTrial {
   moves: number
   /** When a node began to announce the Service. */
   announcedAt?: number
+  /** A node has answered for it on layer 2. */
+  hasAnswered?: true
 }
+
+/** `gone`: the Service is deleted, or names its address now. `routed`: a node may have sent its route. */
+export type TrialState = 'gone' | 'waiting' | 'routed' | 'answered'
 
 export class RecentGifts {
   /** By key. The latest come last. */
@@ -84,11 +89,8 @@ export class RecentGifts {
     if (chosen.length > 0) this.trials.set(key, { identity, addresses: all, moves })
   }
 
-  /** Begins a pass. `stateOf` tells whether a Service has ceased to exist or lost its addresses, and whether a node announces it. */
-  follow(
-    now: number,
-    stateOf: (key: string, trial: AddressTrial) => 'gone' | 'announced' | 'waiting',
-  ): void {
+  /** Begins a pass. */
+  follow(now: number, stateOf: (key: string, trial: AddressTrial) => TrialState): void {
     for (const [key, { at }] of this.#given) {
       if (now - at < GIVEN_MS) break
       this.#given.delete(key)
@@ -96,7 +98,8 @@ export class RecentGifts {
     for (const [address, { until }] of this.#taken) if (until <= now) this.#taken.delete(address)
     for (const [key, trial] of this.trials) {
       const state = stateOf(key, trial)
-      if (state === 'announced') trial.announcedAt ??= now
+      if (state !== 'waiting') trial.announcedAt ??= now
+      if (state === 'answered') trial.hasAnswered = true
       if (state === 'gone' || now >= (trial.announcedAt ?? Infinity) + PROBED_MS)
         this.trials.delete(key)
     }

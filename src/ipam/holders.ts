@@ -1,12 +1,15 @@
 // Pure. Decides which Services keep the addresses they hold. When two Services hold one address and may not
 // share it, the one with the later claim loses it.
+import { hash } from 'node:crypto'
 import { compareText } from '../config/problem.ts'
 import { type Address, withoutAddresses } from '../net/address.ts'
 import type { AddressLoss, AddressState } from './address-state.ts'
 import { addressInUse } from './allocate.ts'
-import { decisionAt, identityOf, type ServiceDecision, termsOfDecision } from './decision.ts'
+import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
 import type { RecentGifts } from './gifts.ts'
-import { type AddressLedger, claim, findConflict } from './ledger.ts'
+import { type AddressLedger, claim, findConflict, userOfOtherNamespace } from './ledger.ts'
+import { statusAddresses } from './request.ts'
+import { fairShareOf } from './retained-entries.ts'
 import {
   type ServiceCase,
   type ServiceOutcome,
@@ -14,6 +17,7 @@ import {
   undisputed,
 } from './service-case.ts'
 import type { ServiceTable } from './service-table.ts'
+import { printSharingTerms } from './sharing.ts'
 
 export type HolderState = Extract<AddressState, { kind: 'holder' }>
 
@@ -32,6 +36,8 @@ export interface ClaimHistory {
   /** The decisions of the last plan. */
   readonly previous: readonly ServiceDecision[]
   readonly gifts: RecentGifts | undefined
+  /** Whether the status of the pool has this entry of `acceptedSharers`. */
+  readonly isStored: (pool: string, sharer: string) => boolean
   readonly now: number
 }
 
@@ -92,7 +98,7 @@ function settleDispute(
 function inClaimOrder(
   disputes: readonly ServiceCase[],
   table: Table,
-  { previous, gifts, now }: ClaimHistory,
+  { previous, gifts, isStored, now }: ClaimHistory,
 ): readonly ServiceCase[] {
   const claimedAt = (serviceCase: ServiceCase): number => {
     const { service, request } = serviceCase
@@ -104,13 +110,15 @@ function inClaimOrder(
     // The loser of the last plan stays the loser.
     if (before?.because === 'gracePeriod' || hasHeld(before?.lost?.addresses)) return now + 2
     if (!before || !held.every((address) => before.addresses.includes(address))) {
+      const { pool = '' } = serviceCase.state as HolderState
+      if (!before && isStored(pool, sharerOf(serviceCase))) return Number.MIN_SAFE_INTEGER
       // The other program may have written the address a moment ago, however old its Service is.
       if (request.statusWriter) return now + 3
       // An earlier leader may have served it unseen, unless the last plan knew its status. Timestamps are rounded down.
       const createdAt = Date.parse(service.metadata.creationTimestamp ?? '') + 1000
       return before?.fresh.length === 0 || !(createdAt < now) ? now + 1 : createdAt
     }
-    if (before.terms !== termsOfDecision(request)) return now + 1
+    if (before.terms !== printSharingTerms(request.terms)) return now + 1
     // The status did not show a fresh address yet.
     const withoutTime = hasHeld(before.fresh) ? now + 2 : Number.MIN_SAFE_INTEGER
     return gifts?.givenAt(request.key, held, now) ?? withoutTime
@@ -119,6 +127,42 @@ function inClaimOrder(
   ranked.sort((a, b) => a.at - b.at || bySeniority(a.dispute, b.dispute))
   return ranked.map(({ dispute }) => dispute)
 }
+
+/** For each namespace in the status of one pool. */
+const STORED_SHARERS_MAX = 1_000
+
+/**
+ * By pool: a digest of each Service that shares an address with another namespace, with the terms that the controller has
+ * accepted. Without it, a new leader could not tell which Service has changed, and an older one could take the address away.
+ * Only the status of the pool can keep it, because a tenant may write every annotation of a Service.
+ */
+export function acceptedSharers(
+  ledger: AddressLedger,
+  outcomes: ServiceOutcomes,
+): Map<string | undefined, string[]> {
+  const sharers = [...outcomes].flatMap(([serviceCase, { decision }]) => {
+    const { state, request } = serviceCase
+    if (state.kind !== 'holder' || decision.lost || decision.because === 'gracePeriod') return []
+    if (!state.addresses.some((at) => userOfOtherNamespace(ledger, at, request))) return []
+    return { pool: state.pool, namespace: request.namespace, digest: sharerOf(serviceCase) }
+  })
+  sharers.sort((a, b) => compareText(a.digest, b.digest))
+  const byPool = [...Map.groupBy(sharers, ({ pool }) => pool)]
+  return new Map(
+    byPool.map(([pool, all]) => [
+      pool,
+      fairShareOf(all, STORED_SHARERS_MAX).map(({ digest }) => digest),
+    ]),
+  )
+}
+
+const SHARERS = new WeakMap<ServiceCase, string>()
+
+const sharerOf = (serviceCase: ServiceCase): string =>
+  SHARERS.getOrInsertComputed(serviceCase, ({ service, request }) => {
+    const facts = [identityOf(service), printSharingTerms(request.terms), statusAddresses(service)]
+    return hash('sha256', JSON.stringify(facts), 'base64url').slice(0, 22)
+  })
 
 function bySeniority(a: ServiceCase, b: ServiceCase): number {
   const [x, y] = [a.service.metadata.creationTimestamp, b.service.metadata.creationTimestamp]

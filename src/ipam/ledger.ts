@@ -7,7 +7,12 @@ import { compareText } from '../config/problem.ts'
 import { type Address, addressOf, type Family, isBuggy } from '../net/address.ts'
 import { lastBits } from '../net/prefix.ts'
 import type { SetAside } from './set-aside.ts'
-import { digestOfTerms, type SharingObstacle, type SharingTerms, whyNotShared } from './sharing.ts'
+import {
+  printSharingTerms,
+  type SharingObstacle,
+  type SharingTerms,
+  whyNotShared,
+} from './sharing.ts'
 
 export interface AddressUser {
   /** `namespace/name` of the Service. */
@@ -254,10 +259,10 @@ export function findShared(
   const group = sharingGroup(pool.name, family, terms)
   const list = ledger.shared.get(group) ?? []
   const isOpen = (used: UsedAddress) =>
-    (crossesNamespaces || !userOfOtherNamespace(used, terms)) &&
+    (crossesNamespaces || !userOfOtherNamespace(ledger, used.address, user)) &&
     !findConflict(ledger, used.address, user) &&
     (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
-  const search = `${group}${digestOfTerms(terms)} ${crossesNamespaces}`
+  const search = `${group}${printSharingTerms(terms)} ${terms.namespace} ${crossesNamespaces}`
   return list[advance(ledger, search, list, isOpen)]?.address
 }
 
@@ -274,7 +279,14 @@ function advance<Item>(
   return at
 }
 
-function userOfOtherNamespace(used: UsedAddress, terms: SharingTerms): AddressUser | undefined {
+/** The first by name. */
+export function userOfOtherNamespace(
+  ledger: AddressLedger,
+  { family, bits }: Address,
+  { terms }: AddressUser,
+): AddressUser | undefined {
+  const used = ledger[family].get(bits)
+  if (!used) return undefined
   const users = used.users.length === 1 ? used.users : [...sharersOf(used).byNamespace.values()]
   return users.filter((user) => user.terms.namespace !== terms.namespace).sort(byKey)[0]
 }
@@ -290,7 +302,7 @@ export function findSharingConflict(
   if (!first) return undefined
   const { address } = first
   const conflict = findConflict(ledger, address, user)
-  const other = userOfOtherNamespace(first, user.terms)
+  const other = userOfOtherNamespace(ledger, address, user)
   if (conflict || !other) return conflict
   const why = 'to share with another namespace, name the address in metallb.io/loadBalancerIPs'
   return { address, with: other.key, because: 'addressInUse', why }

@@ -2,13 +2,14 @@
 // pool with its reservation, a restore writes statuses that no plan gave, and the speakers find the machines of the LAN only
 // later. An older address never moves for these reasons.
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
+import type { ReportedConflict } from '../api/status-kinds.ts'
 import type { Pool } from '../config/config.ts'
 import { type Address, withoutAddresses } from '../net/address.ts'
 import { someNames } from '../program/words.ts'
 import type { AddressLoss } from './address-state.ts'
 import { findAvailable } from './allocate.ts'
 import { identityOf } from './decision.ts'
-import type { AddressTrial, GivenAddresses, RecentGifts } from './gifts.ts'
+import type { AddressTrial, GivenAddresses, RecentGifts, TrialState } from './gifts.ts'
 import { type AddressLedger, skipInSearches } from './ledger.ts'
 import { type PoolIndex, poolHolding } from './pool-index.ts'
 import type { AddressCause } from './reasons.ts'
@@ -18,14 +19,16 @@ import type { ServiceTable } from './service-table.ts'
 import { isOpenTo, type SetAside } from './set-aside.ts'
 import type { StatusChanges } from './status-changes.ts'
 
+type Machine = Pick<ReportedConflict, 'mac' | 'answersOn'>
+
 /** What the controller has learned about the addresses that are on trial. */
 export interface TrialEvidence {
-  /** By address: the hardware address of a machine to which a node leaves it. */
-  readonly machines: ReadonlyMap<string, string>
+  /** By address: a machine to which a node leaves it. */
+  readonly machines: ReadonlyMap<string, Machine>
   /** The addresses of nodes, routers and subnets, by address. */
   readonly ofNetwork: ReadonlyMap<string, AddressCause | undefined>
-  /** Whether a node may have begun to announce the Service, which has an address of this pool. */
-  isAnnounced(key: string, pool: Pool): boolean
+  /** The Service has an address of this pool. */
+  stateOf(key: string, pool: Pool): TrialState
 }
 
 interface RecentAddresses {
@@ -85,7 +88,7 @@ function endFailedTrials(
     // A Service that names its address now has chosen it itself.
     if (!service || identityOf(service) !== identity || wantedBy(request!).length > 0) return 'gone'
     const pool = index.byName.get(service.metadata.annotations[ALLOCATED_FROM_POOL] ?? '')
-    return pool && evidence.isAnnounced(key, pool) ? 'announced' : 'waiting'
+    return pool ? evidence.stateOf(key, pool) : 'waiting'
   })
   const { machines, ofNetwork } = evidence
   const isDisputed = (text: string) => machines.has(text) || ofNetwork.has(text)
@@ -96,10 +99,11 @@ function endFailedTrials(
     const causes = heldAddresses(serviceCase.service)
       .filter(({ text }) => trial.addresses.includes(text))
       .flatMap((address) => {
-        const mac = machines.get(address.text)
+        const machine = machines.get(address.text)
         const cause =
           ofNetwork.get(address.text) ??
-          (mac && leaveToMachine(inventory, { serviceCase, trial, address, mac }, { gifts, now }))
+          (machine &&
+            leaveToMachine(inventory, { serviceCase, trial, address, machine }, { gifts, now }))
         return cause ? { ...cause, address } : []
       })
     if (!causes[0]) continue
@@ -113,16 +117,18 @@ interface FailedTrial {
   readonly serviceCase: ServiceCase
   readonly trial: AddressTrial
   readonly address: Address
-  readonly mac: string
+  readonly machine: Machine
 }
 
 /** Undefined if the Service keeps the address. That is better than none, because the machine may leave. */
 function leaveToMachine(
   inventory: Inventory & { readonly ledger: AddressLedger },
-  { serviceCase: { request }, trial, address, mac }: FailedTrial,
+  { serviceCase: { service, request }, trial, address, machine: { mac, answersOn } }: FailedTrial,
   { gifts, now }: { readonly gifts: RecentGifts; readonly now: number },
 ): AddressCause | undefined {
   const { index, ledger, aside } = inventory
+  // The Service was first, unless it has answered only on other interfaces, or for its other addresses.
+  if (trial.hasAnswered && !answersOn && heldAddresses(service).length === 1) return undefined
   const pool = poolHolding(index, address)
   if (!pool || !isOpenTo(pool, request) || aside.reserves(address, request)) return undefined
   skipInSearches(ledger, aside)

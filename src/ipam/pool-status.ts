@@ -21,6 +21,8 @@ export interface PoolStatus {
   readonly retained?: readonly RetainedAddress[]
   /** Only with `retainFor`: the addresses that it keeps, and that are neither in use nor reserved, each counted once. */
   readonly unusedRetained?: number
+  /** Absent without any. See `acceptedSharers`. */
+  readonly sharers?: readonly string[]
   readonly isDisabled?: true
   /** Only for a pool with `nodeNetwork`. */
   readonly nodeNetworks?: readonly NodeNetworkStatus[]
@@ -31,6 +33,7 @@ export function poolStatuses(
   { index, ledger, aside }: AddressInventory,
   served: ReadonlyMap<string, number>,
   networks: ReadonlyMap<string, readonly NodeNetworkStatus[]>,
+  sharers: ReadonlyMap<string | undefined, readonly string[]>,
 ): Map<string, PoolStatus> {
   const statuses = new Map<string, PoolStatus>()
   for (const [name, pool] of index.byName) {
@@ -56,6 +59,7 @@ export function poolStatuses(
       ...(retained.length > 0 && { retained }),
       ...(pool.retainFor ? { retained, unusedRetained: unused.length } : {}),
       ...(pool.nodeNetwork && { nodeNetworks: networks.get(name)! }),
+      ...(sharers.has(name) && { sharers: sharers.get(name)! }),
       ...(pool.disabled && { isDisabled: true }),
     })
   }

@@ -82,8 +82,12 @@ function whyKeysDiffer(a: string, b: string): string | undefined {
   return a === b ? undefined : 'their values of allow-shared-ip differ'
 }
 
-const DIGESTS = new WeakMap<SharingTerms, string>()
+const PRINTED_PORTS_MAX = 100
+const DIGESTS = new WeakMap<readonly string[], string>()
 
-/** Equal for equal terms, and short however many ports they have. */
-export const digestOfTerms = (terms: SharingTerms): string =>
-  DIGESTS.getOrInsertComputed(terms, () => hash('sha1', JSON.stringify(terms), 'base64'))
+/** Equal for equal terms of one namespace, and short however many ports they have. */
+export function printSharingTerms({ sharing, backend, ports }: SharingTerms): string {
+  if (ports.length <= PRINTED_PORTS_MAX) return JSON.stringify([sharing, backend, ports])
+  const digest = DIGESTS.getOrInsertComputed(ports, () => hash('sha256', ports.join()))
+  return JSON.stringify([sharing, backend, digest])
+}

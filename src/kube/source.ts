@@ -74,6 +74,7 @@ export const POOL_COUNTERS = [
 /** The status of an IPAddressPool. An IPv6 pool can have more addresses than a JavaScript number can count. */
 export type PoolCounters = Readonly<Record<(typeof POOL_COUNTERS)[number], bigint>> & {
   readonly retained?: readonly RetainedAddress[]
+  readonly sharers?: readonly string[]
   readonly nodeNetworks?: readonly NodeNetworkStatus[]
 }
 
@@ -81,6 +82,7 @@ export type PoolCounters = Readonly<Record<(typeof POOL_COUNTERS)[number], bigin
 export const writtenPoolStatus = (pool: PoolCounters): object => ({
   ...Object.fromEntries(POOL_COUNTERS.map((name) => [name, pool[name]])),
   ...(pool.retained?.length ? { retained: pool.retained } : {}),
+  ...(pool.sharers && { sharers: pool.sharers }),
   ...(pool.nodeNetworks && { nodeNetworks: pool.nodeNetworks }),
 })
 

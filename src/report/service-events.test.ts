@@ -37,7 +37,7 @@ for (const [title, given, expected] of [
   ],
   [
     'an invalid status is replaced',
-    service('web', {}, { ips: ['1.2.3.1', '9.9.9.9', '::1'] }),
+    service('web', {}, { ips: ['9.9.9.8', '9.9.9.9', '::1'] }),
     ['Warning nolbIPsIPFamily', 'Normal IPAllocated'],
   ],
   [

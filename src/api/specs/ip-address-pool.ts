@@ -181,6 +181,13 @@ const WithRetained = z.object({ retained: z.array(RetainedAddress.strip()).optio
 export const retainedIn = (status: unknown): RetainedAddress[] =>
   WithRetained.parse(status).retained ?? []
 
+const WithSharers = z.object({ status: z.object({ sharers: z.array(z.string()) }) })
+const SHARERS = new WeakMap<object, ReadonlySet<string>>()
+
+/** Takes the whole pool. A plan asks once for each Service with a shared address. */
+export const sharersIn = (pool: object = {}): ReadonlySet<string> =>
+  SHARERS.getOrInsertComputed(pool, () => new Set(WithSharers.safeParse(pool).data?.status.sharers))
+
 /** The entries in the JSON text of a whole pool. Any user may write the text, and one that is no JSON has none. */
 export function retainedInFile(text: string): RetainedAddress[] {
   try {
@@ -204,6 +211,10 @@ export const IpAddressPoolStatus = z.strictObject({
   retained: z.array(RetainedAddress).optional().meta({
     description:
       'The addresses that Services have lost within the last day or within `retainFor`, newest first. A shared address has an entry for each Service.',
+  }),
+  sharers: z.array(z.string()).optional().meta({
+    description:
+      'A digest of each Service that shares an address with another namespace. If two of them can no longer share, it tells a new controller which one has changed.',
   }),
   nodeNetworks: z.array(NodeNetworkStatus).optional().meta({
     description: 'The result of `nodeNetwork`, for each of its IP families.',

@@ -10,7 +10,7 @@ import {
   type WrittenSelector,
 } from '../../api/fields/selector.ts'
 import type { AnyObject, RawObject } from '../../api/kinds.ts'
-import { retainedIn, retainedInFile } from '../../api/specs/ip-address-pool.ts'
+import { retainedIn, retainedInFile, sharersIn } from '../../api/specs/ip-address-pool.ts'
 import { nodeNetworksOf } from '../../api/specs/node-network.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { refOf } from '../../config/parse.ts'
@@ -198,11 +198,15 @@ function readByPasses({ object, problems, warnings }: ObjectChange): unknown {
   if (!object) return problems
   const { metadata, ...fields } = object
   const written = 'status' in object ? object.status : undefined
-  // Ferrule itself writes the status of its own kinds, and passes read only a pool's retained addresses and networks from it.
+  // Ferrule itself writes the status of its own kinds, and passes read only a pool's retained addresses, sharers and networks from it.
   const status =
     object.kind === 'Node'
       ? written
-      : object.kind === 'IPAddressPool' && [retainedIn(written), nodeNetworksOf(object)]
+      : object.kind === 'IPAddressPool' && [
+          retainedIn(written),
+          sharersIn(object),
+          nodeNetworksOf(object),
+        ]
   return {
     ...fields,
     status,

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Ingress, ServiceCondition } from '../../api/core.ts'
 import type { RawObject } from '../../api/kinds.ts'
-import { retainedIn } from '../../api/specs/ip-address-pool.ts'
+import { retainedIn, sharersIn } from '../../api/specs/ip-address-pool.ts'
 import { nodeNetworksOf } from '../../api/specs/node-network.ts'
 import { abortWith } from '../../tasks/time-limit.ts'
 import { isStatus } from '../client/api-error.ts'
@@ -151,11 +151,13 @@ export async function writePool(
   const isSame =
     POOL_COUNTERS.every((counter) => isCount(current[counter], counters[counter])) &&
     isDeepStrictEqual(retainedIn(current), counters.retained ?? []) &&
+    isDeepStrictEqual([...sharersIn(pool)], counters.sharers ?? []) &&
     isDeepStrictEqual(nodeNetworksOf(pool), counters.nodeNetworks ?? [])
   if (isSame) return undefined
   // A merge patch removes a field with null.
   const status = {
     ...('retained' in current && { retained: null }),
+    ...('sharers' in current && { sharers: null }),
     ...('nodeNetworks' in current && { nodeNetworks: null }),
     ...writtenPoolStatus(counters),
   }

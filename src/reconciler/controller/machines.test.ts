@@ -84,16 +84,17 @@ const conflict = (address: string, more = {}) => ({
   ...more,
 })
 
-/** A node is elected for `web`, which has 192.0.2.100. */
-function elected(range = '192.0.2.100-192.0.2.130', web = service('web'), more = {}) {
-  const run = new ControllerRun(lan(range, more), l2Ad('all'), web)
-  run.elected.add('default/web')
+/** `web` has 192.0.2.100. */
+const given = (range = '192.0.2.100-192.0.2.130', web = service('web'), more = {}) =>
+  new ControllerRun(lan(range, more), l2Ad('all'), web)
+
+function answer(run: ControllerRun) {
+  run.answered.add('default/web')
   run.pass()
-  return run
 }
 
 test('a Service leaves its address to a machine that has it first, and no other Service gets it', () => {
-  const run = elected()
+  const run = given()
   assert.equal(
     run.reportStates({ n1: { conflicts: [conflict('192.0.2.100')] } }).web,
     '192.0.2.101',
@@ -113,6 +114,13 @@ test('the trial waits for the first Pod of the Service', () => {
   )
 })
 
+test('a Service that answers only on another interface leaves its address, too', () => {
+  const run = given()
+  answer(run)
+  const conflicts = [conflict('192.0.2.100', { answersOn: ['eth1'] })]
+  assert.equal(run.reportStates({ n1: { conflicts } }).web, '192.0.2.101')
+})
+
 const forWeb = {
   reservations: [{ namespace: 'default', serviceName: 'web', addresses: ['192.0.2.100'] }],
 }
@@ -121,19 +129,23 @@ const after = (run: ControllerRun, step: (run: ControllerRun) => unknown) => {
   return run
 }
 const recreate = (run: ControllerRun) => {
-  run.after(10_000)
   run.delete(service('web'))
   run.apply(service('web'))
 }
 for (const [title, start, more] of [
-  ['it has answered before', () => after(elected(), (run) => run.after(10_000)), {}],
-  ['it has had the address in an earlier life', () => after(elected(), recreate), {}],
-  ['another controller has given the address', () => after(elected(), (run) => run.restart()), {}],
-  ['it names the address', () => elected(undefined, service('web', {}, names('192.0.2.100'))), {}],
-  ['the address is reserved for it', () => elected(undefined, undefined, forWeb), {}],
-  ['the pool has no other address', () => elected('192.0.2.100/32'), {}],
-  ['its node still answers', () => elected(), { isSilent: false }],
-  ['the machine is a speaker of the cluster', () => elected(), { isSpeaker: true }],
+  ['it has answered before', () => after(given(), answer), {}],
+  [
+    'it has answered on another interface for a while',
+    () => after(after(given(), answer), (run) => run.after(10_000)),
+    { answersOn: ['eth1'] },
+  ],
+  ['it has had the address in an earlier life', () => after(given(), recreate), {}],
+  ['another controller has given the address', () => after(given(), (run) => run.restart()), {}],
+  ['it names the address', () => given(undefined, service('web', {}, names('192.0.2.100'))), {}],
+  ['the address is reserved for it', () => given(undefined, undefined, forWeb), {}],
+  ['the pool has no other address', () => given('192.0.2.100/32'), {}],
+  ['its node still answers', () => given(), { isSilent: false }],
+  ['the machine is a speaker of the cluster', () => given(), { isSpeaker: true }],
 ] as const) {
   test(`a Service keeps a disputed address if ${title}`, () => {
     const conflicts = [conflict('192.0.2.100', more)]
@@ -146,7 +158,7 @@ for (const [title, macOf, expected] of [
   ['another hardware address each time', (round: number) => `${PRINTER}${round}`, '192.0.2.105'],
 ] as const) {
   test(`a switch that answers for everything with ${title} does not make a Service walk through the pool`, () => {
-    const run = elected()
+    const run = given()
     for (let round = 0; round < 20; round++)
       run.reportStates({ n1: { conflicts: [conflict(run.pass().web!, { mac: macOf(round) })] } })
     assert.equal(run.pass().web, expected)

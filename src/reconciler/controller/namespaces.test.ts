@@ -61,6 +61,17 @@ test('two namespaces that have an address together keep it, also with Local and 
   assert.deepEqual(run.apply(holder('lab/web', 82)), both)
 })
 
+test('an older Service that takes the port of another namespace loses the address, also under a new leader', () => {
+  const older = (port: number) => of('lab/old', NAMED, { ports: [port] }, { created: 1 })
+  const run = new ControllerRun(lan(), of('shop/web', KEY, {}, { created: 2 }))
+  run.withGracePeriod(10_000).apply(older(81))
+  assert.equal(run.pool('lan').sharers?.length, 2)
+  assert.equal(run.apply(older(80))['lab/old'], '10.0.0.0 gracePeriod')
+  run.restart()
+  assert.deepEqual(run.after(10_000), { 'lab/old': 'sharedPortInUse', 'shop/web': '10.0.0.0' })
+  assert.equal(run.pool('lan').sharers, undefined)
+})
+
 test('a new leader leaves an address to its Service, and not to an older one whose status another program wrote', () => {
   const gate = of(
     'lab/gate',

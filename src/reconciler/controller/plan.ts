@@ -4,6 +4,7 @@
 
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
+import { sharersIn } from '../../api/specs/ip-address-pool.ts'
 import type { ReportedConflict, ReportedNetwork } from '../../api/status-kinds.ts'
 import type { Config } from '../../config/config.ts'
 import { memoize } from '../../config/incremental/memoize.ts'
@@ -30,6 +31,7 @@ import {
 import type { RecentGifts } from '../../ipam/gifts.ts'
 import type { GracePeriods } from '../../ipam/grace-periods.ts'
 import {
+  acceptedSharers,
   type ClaimHistory,
   type HolderState,
   type ServiceOutcomes,
@@ -83,30 +85,20 @@ export interface PreviousPass {
   readonly retention?: Retention
   /** Without them, every pool stays in its network, and the gateways and subnets of the nodes are unknown. */
   readonly reports?: NodeReports | undefined
-  /** Whether a node is elected for the Service on layer 2. */
-  readonly isElected?: ((key: string) => boolean) | undefined
+  /** Whether a node answers for the Service on layer 2. */
+  readonly isAnswered?: ((key: string) => boolean) | undefined
 }
 
 /** The part of a speaker's ConfigurationState that decides about addresses. */
 export interface NodeReport extends ReportedLan {
   readonly networks?: readonly ReportedNetwork[] | undefined
   readonly conflicts?:
-    | readonly Pick<ReportedConflict, 'address' | 'mac' | 'isSilent' | 'isSpeaker'>[]
+    | readonly Pick<ReportedConflict, 'address' | 'mac' | 'isSilent' | 'isSpeaker' | 'answersOn'>[]
     | undefined
 }
 
 /** By node. */
 export type NodeReports = ReadonlyMap<string, NodeReport>
-
-/** For a command, which has read the ConfigurationStates. Undefined without a report of a speaker. */
-export function nodeReportsIn(
-  states: readonly { readonly status?: NodeReport & { readonly node?: string | undefined } }[] = [],
-): NodeReports | undefined {
-  const reports = states.flatMap(({ status }) =>
-    status?.node ? [[status.node, status] as const] : [],
-  )
-  return reports.length > 0 ? new Map(reports) : undefined
-}
 
 export type ControllerWorld = RetentionWorld &
   Pick<World, 'config' | 'nodes' | 'problems' | 'deletedPools' | 'apiAddresses'>
@@ -147,12 +139,12 @@ type ForeignList = readonly ForeignAddress[]
 function evidenceOf(
   ofNetwork: ForeignList,
   reports: NodeReports | undefined,
-): Omit<TrialEvidence, 'isAnnounced'> {
+): Omit<TrialEvidence, 'stateOf'> {
   const conflicts = [...(reports?.values() ?? [])].flatMap(({ conflicts = [] }) => conflicts)
   // A node that answers defends its address. It stays silent only for a machine that had the address first.
   const lost = conflicts.filter(({ isSilent, isSpeaker }) => isSilent && !isSpeaker)
   return {
-    machines: new Map(lost.map(({ address, mac }) => [address, mac])),
+    machines: new Map(lost.map((conflict) => [conflict.address, conflict])),
     ofNetwork: new Map(ofNetwork.map(({ address, cause }) => [address.text, cause])),
   }
 }
@@ -166,7 +158,7 @@ export function planController(
     grace,
     retention = new Retention(),
     reports,
-    isElected,
+    isAnswered,
   }: PreviousPass = {},
 ): ControllerPlan {
   const { table } = memo
@@ -176,7 +168,9 @@ export function planController(
   const { deletedPools = new Set() } = world
   const { ledger } = table
   const outcomes: ServiceOutcomes = new Map()
-  const history = { previous: previous?.decisions ?? [], gifts, now: world.now }
+  const isStored = (pool: string, sharer: string) =>
+    sharersIn(world.storedPools.get(`${world.namespace}/${pool}`)).has(sharer)
+  const history = { previous: previous?.decisions ?? [], gifts, isStored, now: world.now }
   retention.follow(world, index, history.previous)
   const ofNetwork = memo.ofNetwork(index, world.nodes, world.config.peers, reports)
   const asideWith = (unsettled: readonly ServiceCase[]) => {
@@ -190,9 +184,11 @@ export function planController(
   const asideNow = () => asideWith(table.unsettled.filter(isLeaving))
   const evidence: TrialEvidence = {
     ...memo.evidenceOf(ofNetwork, reports),
-    // The controller does not follow the routes, so any running speaker may have sent one.
-    isAnnounced: (key, { bgp, l2 }) =>
-      (bgp.length > 0 && Boolean(reports?.size)) || (l2.length > 0 && Boolean(isElected?.(key))),
+    stateOf: (key, { bgp, l2 }) => {
+      if (l2.length > 0 && isAnswered?.(key)) return 'answered'
+      // The controller does not follow the routes, so any running speaker may have sent one.
+      return bgp.length > 0 && reports?.size ? 'routed' : 'waiting'
+    },
   }
   const { now, config } = world
   const recent = { gifts, evidence, pools: config.pools, now, after: now - (grace?.periodMs ?? 0) }
@@ -206,7 +202,12 @@ export function planController(
   serveWaiting(inventory, waiting, { ...history, grace }, outcomes)
   const { decisions, writes, served } = table.resultOf(outcomes)
   if (gifts) noteGifts(gifts, { outcomes, aside }, world)
-  const pools = poolStatuses(inventory, served, chooseNetworks(world, reports))
+  const pools = poolStatuses(
+    inventory,
+    served,
+    chooseNetworks(world, reports),
+    acceptedSharers(ledger, outcomes),
+  )
   return { decisions, writes, pools, problems: world.problems }
 }
 

@@ -22,7 +22,8 @@ import { mergeRemarks, printRemark, remarksOnSetUp } from './set-up.ts'
 const N1 = node('n1', {}, { addresses: [{ type: 'InternalIP', address: '192.0.2.11' }] })
 const REPORTED = { subnets: ['192.0.2.0/25'], gateways: ['192.0.2.1'] }
 const WEB = service('web')
-const lan = (spec: Parameters<typeof pool>[1]) => [N1, pool('p', spec), l2Ad('all'), WEB]
+const lan = (spec: Parameters<typeof pool>[1], web = WEB) => [N1, pool('p', spec), l2Ad('all'), web]
+const holding = (address: string) => service('web', {}, { ips: [address] })
 const routed = (addresses: string, ad = {}) => [
   N1,
   pool('p', [addresses]),
@@ -85,18 +86,13 @@ const ROWS: [string, Given[], StateReport['status'], string[], RegExp?][] = [
   ['a pool in the LAN', lan(['192.0.2.64-192.0.2.99']), REPORTED, []],
   ['a routed pool', [...routed('10.9.0.0/24'), WEB], REPORTED, []],
   [
-    'a pool with a node',
-    lan(['192.0.2.11-192.0.2.20']),
+    'a Service that keeps the address of a node',
+    lan(['192.0.2.11-192.0.2.20'], holding('192.0.2.11')),
     REPORTED,
     ['warning pool-has-node: default/web'],
     /192.0.2.11 \(node n1\)/,
   ],
-  [
-    'no Service has that address yet',
-    lan(['192.0.2.10-192.0.2.20']),
-    REPORTED,
-    ['warning pool-has-node: '],
-  ],
+  ['no Service has that address yet', lan(['192.0.2.10-192.0.2.20']), REPORTED, []],
   [
     'only the address of a node',
     lan(['192.0.2.11/32']),
@@ -105,39 +101,32 @@ const ROWS: [string, Given[], StateReport['status'], string[], RegExp?][] = [
   ],
   [
     'the gateway',
-    lan(['192.0.2.1-192.0.2.5']),
+    lan(['192.0.2.1-192.0.2.5'], holding('192.0.2.1')),
     REPORTED,
     ['warning pool-has-router: default/web'],
     /default gateway/,
   ],
   [
     'a BGP router',
-    [...routed('10.0.0.0/24')],
+    [...routed('10.0.0.0/24'), holding('10.0.0.1')],
     undefined,
-    ['warning pool-has-router: '],
+    ['warning pool-has-router: default/web'],
     /BGPPeer r1/,
   ],
   [
     'the broadcast address',
-    lan(['192.0.2.120/29']),
+    lan(['192.0.2.120/29'], holding('192.0.2.127')),
     REPORTED,
-    ['warning pool-has-broadcast: '],
+    ['warning pool-has-broadcast: default/web'],
     /192.0.2.127 \(the broadcast address of 192.0.2.0\/25/,
   ],
   [
     'a /30 has one',
     lan(['192.0.2.23/32']),
     { subnets: ['192.0.2.20/30'] },
-    ['warning pool-has-broadcast: default/web'],
+    ['note pool-has-broadcast: default/web'],
   ],
   ['a /31 has none', lan(['192.0.2.21/32']), { subnets: ['192.0.2.20/31'] }, []],
-  ['a probable one', lan(['192.0.2.240/28']), undefined, ['note pool-has-broadcast: '], /probably/],
-  [
-    'avoidBuggyIPs leaves it out',
-    lan({ addresses: ['192.0.2.240/28'], avoidBuggyIPs: true }),
-    undefined,
-    [],
-  ],
   [
     'layer 2 outside the subnet',
     lan(['192.0.2.200-192.0.2.209']),

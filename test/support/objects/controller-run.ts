@@ -29,8 +29,8 @@ export class ControllerRun {
   memory = newMemory()
   plan: ControllerPlan | undefined
   #reports: NodeReports | undefined
-  /** The keys of the Services that a node is elected for on layer 2. */
-  readonly elected = new Set<string>()
+  /** The keys of the Services that a node answers for on layer 2. */
+  readonly answered = new Set<string>()
   readonly snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
 
   constructor(...objects: AnyObject[]) {
@@ -97,7 +97,7 @@ export class ControllerRun {
         ...this.memory,
         previous: this.plan,
         reports: this.#reports,
-        isElected: (key) => this.elected.has(key),
+        isAnswered: (key) => this.answered.has(key),
       })
       this.plan = plan
       const { services } = withAddressesGiven(world, plan)
