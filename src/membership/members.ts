@@ -20,6 +20,7 @@ import { wireAddress, wireAddressText } from './wire/endpoint.ts'
 import {
   electsByEvidence,
   electsByHealth,
+  electsByHosts,
   electsByLans,
   isExtended,
   type NodeState,
@@ -65,6 +66,7 @@ export interface MemberRow {
   readonly electsByLans: boolean
   readonly electsByHealth: boolean
   readonly electsByEvidence: boolean
+  readonly electsByHosts: boolean
 }
 
 /** Disposing waits for a `leave` under way. Without one it closes the sockets silently, as a crash would. */
@@ -282,6 +284,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
         electsByLans: electsByLans(vsn),
         electsByHealth: electsByHealth(vsn),
         electsByEvidence: electsByEvidence(vsn),
+        electsByHosts: electsByHosts(vsn),
       }))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }

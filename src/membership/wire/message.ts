@@ -119,10 +119,10 @@ export type GossipMessage = PacketMessage | StreamMessage
 
 /**
  * The version vector of this member: protocol 1 to 5, speaking 2; then the same for the application's own
- * messages and metadata, where MetalLB's speakers have 0 to 0. Ferrule has 0 to 4 and speaks 0, which
+ * messages and metadata, where MetalLB's speakers have 0 to 0. Ferrule has 0 to 5 and speaks 0, which
  * memberlist accepts beside them.
  */
-export const VSN: Uint8Array = Uint8Array.of(1, 5, 2, 0, 4, 0)
+export const VSN: Uint8Array = Uint8Array.of(1, 5, 2, 0, 5, 0)
 
 /** Whether a member reads the metadata of others and Ferrule's own messages. MetalLB's speakers do not. */
 export const isExtended = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 1
@@ -135,6 +135,9 @@ export const electsByHealth = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 3
 
 /** Whether a member prefers a node that is in the LAN of an address to one that only might be. Ferrule does since 0.5.0. */
 export const electsByEvidence = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 4
+
+/** Whether a member lets the namespace that had a shared address decide its election. Ferrule does since 0.6.0. */
+export const electsByHosts = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 5
 
 /** Whether a member keeps lines to its neighbors (lines.ts). Ferrule does since 0.5.0. */
 export const keepsLines = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 4

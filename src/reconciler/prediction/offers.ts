@@ -14,8 +14,6 @@ import {
   haveConflict,
   poolAndAddressesOf,
   routesOf,
-  type SharedPlace,
-  type SharedPlaces,
   type SpeakerWorld,
   selectingAds,
   servingNodes,
@@ -24,21 +22,22 @@ import {
   whyUnselected,
 } from '../speaker/announce.ts'
 import type { AnnounceReason } from '../speaker/announce-reasons.ts'
+import type { SharedNodes, SharedPlaces } from '../speaker/decision-table.ts'
 import { areAllMissing } from '../speaker/election/announce-l2.ts'
 import { type ServiceContext, serviceInPool, whyLeftOut } from '../speaker/election/candidates.ts'
 import { interfacesOf } from '../speaker/election/unable-links.ts'
 import { decidePeer } from '../speaker/plan-bgp.ts'
 import {
-  placeRoutes,
-  placeSharers,
-  type RouteWorld,
-  type Sharer,
-  SharingGroups,
+  type PlaceObjects,
+  routingNodes,
+  SharedPlacer,
+  type SharerInput,
 } from '../speaker/shared-nodes.ts'
+import { SharingGroups } from '../speaker/sharing-groups.ts'
 
 export interface OfferWorld
   extends Pick<SpeakerWorld, 'config' | 'nodes' | 'lbClass' | 'ignoreExcludeLb' | 'services'>,
-    Pick<RouteWorld, 'slices'> {
+    Pick<PlaceObjects, 'slices'> {
   /** The BGPPeers with the values of a node, where a command has them. Otherwise only its labels tell. */
   readonly peersOf?: ((node: string) => readonly Peer[]) | undefined
 }
@@ -108,8 +107,7 @@ export class Offers {
   readonly #nodes: readonly string[]
   readonly #facts: NodeFacts
   readonly #context: ServiceContext
-  /** Those of BGP. The context has those of layer 2. */
-  readonly #shared: SharedPlaces
+  readonly #places: Readonly<Record<'bgp' | 'layer2', SharedPlaces>>
   readonly #tables = new Map<string, NodeOffers>()
   readonly #conflicts = new Map<string, boolean>()
   readonly #sessions = new Map<string, readonly Peer[]>()
@@ -118,30 +116,45 @@ export class Offers {
     this.#world = world
     this.#nodes = [...nodes]
     this.#facts = facts
-    const pools = indexPools(world.config.pools)
-    const alone = { pools, lbClass: world.lbClass, isFerruleOnly: true, spreadsSlots: false }
-    const groups = new SharingGroups().of(alone, world.services)
-    this.#shared = placeRoutes(world, groups)
-    const shared = placeSharers(groups, (sharer) => this.#answeringAlone(alone, sharer))
-    this.#context = { ...alone, shared }
+    const { config, lbClass, ignoreExcludeLb } = world
+    const pools = indexPools(config.pools)
+    this.#context = { pools, lbClass, isFerruleOnly: true, spreadsSlots: false }
+    const context = { pools, lbClass, nodes: world.nodes, peers: config.peers, ignoreExcludeLb }
+    const groups = new SharingGroups()
+    const answeringNodes = (_: unknown, sharer: SharerInput) => this.#answeringAlone(sharer)
+    this.#places = {
+      bgp: new SharedPlacer(routingNodes, groups).of(context, world),
+      layer2: new SharedPlacer<typeof context>(answeringNodes, groups).of(context, world),
+    }
   }
 
   /** Undefined unless the Service shares its address with Services that have other Pods. */
-  sharedPlaceOf(key: string): SharedPlace | undefined {
-    return this.#shared.get(key) ?? this.#context.shared?.get(key)
+  sharedNodesOf(key: string): SharedNodes | undefined {
+    return this.#places.bgp.get(key)?.chosen ?? this.#places.layer2.get(key)?.chosen
+  }
+
+  /** Whether the Service shares an address that belongs to another namespace. */
+  isGuest(key: string): boolean {
+    return this.#places.bgp.get(key)?.hostLabels !== undefined
   }
 
   /** Returns a reason if the Service has no address of a pool. Without `slices`, it counts as having a Pod on every node. */
   of(service: Service, slices?: readonly EndpointSlice[]): AddressOffer[] | AnnounceReason {
-    const found = poolAndAddressesOf(this.#context, service)
+    const key = serviceKey(service)
+    const place = this.#places.bgp.get(key)
+    const found = place?.bar ?? poolAndAddressesOf(this.#context, service)
     if (typeof found === 'string') return found
     const { pool, addresses } = found
-    const onL2 = serviceInPool(this.#context, found, { service, slices })
+    const onL2 = serviceInPool(this.#context, found, {
+      service,
+      slices,
+      place: this.#places.layer2.get(key),
+    })
     const layer2 =
       'because' in onL2
         ? onL2.because
         : { nodes: this.#answers(onL2.ads), localNodes: onL2.localNodes && [...onL2.localNodes] }
-    const ads = selectingAds(pool, service)
+    const ads = selectingAds(pool, service, place)
     const localNodes = ads.length > 0 && slices ? this.#routingNodes(service, slices) : undefined
     const overBgp = (address: Address): ProtocolOffer => {
       if (ads.length === 0) return whyUnselected(pool)
@@ -159,15 +172,14 @@ export class Offers {
 
   #routingNodes(service: Service, slices: readonly EndpointSlice[]) {
     const own = nodesWithPods(service, slices)
-    const place = this.#shared.get(serviceKey(service))
-    if (!place || own === 'noEndpoints') return own
-    return place.served.includes(serviceKey(service)) ? [...place.nodes] : 'sharersElsewhere'
+    const chosen = this.#places.bgp.get(serviceKey(service))?.chosen
+    if (!chosen || own === 'noEndpoints') return own
+    return chosen.served.has(serviceKey(service)) ? [...chosen.nodes] : 'sharersElsewhere'
   }
 
   /** Among all nodes, because the speakers do not know which of them a caller asks about. */
-  #answeringAlone(context: ServiceContext, sharer: Sharer): Iterable<string> {
-    const slices = this.#world.slices.get(sharer.key) ?? []
-    const found = serviceInPool(context, sharer, { service: sharer.service, slices })
+  #answeringAlone(sharer: SharerInput): Iterable<string> {
+    const found = serviceInPool(this.#context, sharer, sharer)
     if ('because' in found) return []
     const nodes = found.localNodes ?? new Set([...this.#world.nodes.keys(), ...this.#nodes])
     return nodes.values().filter((node) => Array.isArray(this.#answerOf(found.ads, node)))

@@ -21,7 +21,7 @@ import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts
 import type { PlanFlags } from '../../program/component-flags.ts'
 import type { AnnounceReason } from './announce-reasons.ts'
 import type { AvoidanceWorld, NodeRank } from './avoidance.ts'
-import type { ServiceInput } from './decision-table.ts'
+import type { ServiceInput, SharedPlace } from './decision-table.ts'
 
 export interface SpeakerWorld extends World, PlanFlags, Pick<AvoidanceWorld, 'knownCauses'> {
   /** The name of this node. */
@@ -78,18 +78,7 @@ const no = (because: AnnounceReason, pool?: Pool): BgpDecision =>
 export interface AddressContext {
   readonly pools: PoolIndex
   readonly lbClass: string
-  /** Those of the protocol. See `shared-nodes.ts`. */
-  readonly shared?: SharedPlaces | undefined
 }
-
-/** The nodes that may announce a shared address, and the keys of the Services that they serve. */
-export interface SharedPlace {
-  readonly nodes: ReadonlySet<string>
-  readonly served: readonly string[]
-}
-
-/** By the key of each Service of such an address. */
-export type SharedPlaces = ReadonlyMap<string, SharedPlace>
 
 export interface BgpContext extends AddressContext {
   readonly node: string
@@ -100,27 +89,27 @@ export interface BgpContext extends AddressContext {
 
 /** A new rule belongs into one of the exported steps below, because predictions call these, too (`Offers`). */
 export function decideBgp(context: BgpContext, input: ServiceInput<BgpWait>): BgpDecision {
-  const { service, slices, extra: wait } = input
+  const { service, slices, place, extra: wait } = input
   const { node, rank = 'usual' } = context
-  const found = poolAndAddressesOf(context, service)
+  const found = place?.bar ?? poolAndAddressesOf(context, service)
   if (typeof found === 'string') return no(found)
   const { pool, addresses } = found
 
-  const selecting = selectingAds(pool, service)
+  const selecting = selectingAds(pool, service, place)
   const ads = adsOfNode(context, pool, selecting)
   if (typeof ads === 'string') {
     if (isAdvertised(pool, service.metadata.labels)) return no(ads, pool)
     return { announce: false, because: ads, pool: pool.name, isUnadvertised: true }
   }
   const lack = whyNoEndpoint(input, node)
-  const place = context.shared?.get(input.key)
-  if (lack !== 'noEndpoints' && place?.served.includes(input.key) === false)
+  if (lack !== 'noEndpoints' && place?.chosen?.served.has(input.key) === false)
     return no('sharersElsewhere', pool)
   if (lack) return no(lack, pool)
-  if (place?.nodes.has(node) === false) return no('noPodOfSharer', pool)
+  if (place?.chosen?.nodes.has(node) === false) return no('noPodOfSharer', pool)
   if (typeof wait === 'string') return no('waitingForProxy', pool)
   const ranked = rank === 'usual' ? ads : ads.map((ad) => asAvoided(ad, selecting, rank))
-  const isWeighted = isLocalOnly(service.spec) && ads.some((ad) => ad.weightByEndpoints)
+  const isWeighted =
+    isLocalOnly(service.spec) && !place?.hostLabels && ads.some((ad) => ad.weightByEndpoints)
   const wantedWeight = isWeighted ? weightOf(slices, node) : undefined
   const own = wantedWeight
     ? ranked.map((ad) => asWeighted(ad, wait?.weight ?? wantedWeight))
@@ -133,8 +122,8 @@ export function decideBgp(context: BgpContext, input: ServiceInput<BgpWait>): Bg
   return wantedWeight ? { ...decision, wantedWeight } : decision
 }
 
-export const selectingAds = (pool: Pool, { metadata }: Service): BgpAd[] =>
-  pool.bgp.filter((ad) => matchesAny(ad.serviceSelectors, metadata.labels))
+export const selectingAds = (pool: Pool, { metadata }: Service, place?: SharedPlace): BgpAd[] =>
+  pool.bgp.filter((ad) => matchesAny(ad.serviceSelectors, place?.hostLabels ?? metadata.labels))
 
 /** Those of the `selecting` advertisements that the node uses, or the reason why it uses none. */
 export function adsOfNode(

@@ -1,12 +1,15 @@
 // Pure. Keeps one row for each Service of type LoadBalancer from pass to pass, so that a pass costs time only for changed
 // Services. The table starts again when any field of its context changes. A new table gives the same rows.
 import type { EndpointSlice, Service } from '../../api/core.ts'
+import type { Labels } from '../../api/fields/selector.ts'
 import { hasSameFields } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import { type KeyedRow, rowOf, withRows } from '../../config/incremental/sorted-lists.ts'
 import { changedKeys } from '../../config/incremental/sorted-map.ts'
 import type { World } from '../../config/world.ts'
+import type { Address } from '../../net/address.ts'
 import { runAtOnce, StepMeter, type Steps } from '../../tasks/steps.ts'
+import type { AnnounceReason } from './announce-reasons.ts'
 
 /** Everything that a decision knows about its Service. All other inputs are in the context. */
 export interface ServiceInput<Extra = never> {
@@ -14,12 +17,39 @@ export interface ServiceInput<Extra = never> {
   readonly key: string
   readonly service: Service
   readonly slices: readonly EndpointSlice[]
+  /** Only if it shares an address. */
+  readonly place?: SharedPlace | undefined
   readonly extra?: Extra | undefined
 }
 
-type ServiceObjects = Pick<World, 'services' | 'slices'>
+/** What the other Services of its address mean for a Service, in one protocol. See `shared-nodes.ts`. */
+export interface SharedPlace {
+  /** No node announces the Service. */
+  readonly bar?: SharingBar
+  /** Only of a guest. These labels choose its BGPAdvertisements, so that it cannot change the routes of the host. */
+  readonly hostLabels?: Labels
+  /** On layer 2, the election of this address counts for all Services. */
+  readonly electedBy?: Address
+  /** Only if the Services have different Pods. */
+  readonly chosen?: SharedNodes | undefined
+}
 
-interface TableObjects<Extra> extends ServiceObjects {
+export type SharingBar = Extract<AnnounceReason, 'noIPAllocated' | 'sharersElsewhere'>
+
+/** The nodes that may announce a shared address, and the keys of the Services that they serve. */
+export interface SharedNodes {
+  readonly nodes: ReadonlySet<string>
+  readonly served: ReadonlySet<string>
+}
+
+/** By the key of each Service that shares an address. */
+export type SharedPlaces = ReadonlyMap<string, SharedPlace>
+
+interface ServiceObjects extends Pick<World, 'services' | 'slices'> {
+  readonly places?: SharedPlaces
+}
+
+interface TableObjects<Extra> extends Required<ServiceObjects> {
   readonly extras: ReadonlyMap<string, Extra>
 }
 
@@ -50,7 +80,7 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
   /** As `of`. A few changed Services take one step. */
   *inSteps(
     context: Context,
-    { services, slices }: ServiceObjects,
+    { services, slices, places = NONE }: ServiceObjects,
     extras: ReadonlyMap<string, Extra> = NONE,
     meter = new StepMeter(),
   ): Steps<readonly Row[]> {
@@ -58,12 +88,19 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
     const changed = before
       ? changedKeys(before.services, services)
           .union(changedKeys(before.slices, slices))
+          .union(changedKeys(before.places, places))
           .union(changedKeys(before.extras, extras))
       : services.keys()
     const build = (key: string, last: Row | undefined): Row | undefined => {
       const service = services.get(key)
       if (service?.spec.type !== 'LoadBalancer') return undefined
-      const input = { key, service, slices: slices.get(key) ?? [], extra: extras.get(key) }
+      const input = {
+        key,
+        service,
+        slices: slices.get(key) ?? [],
+        place: places.get(key),
+        extra: extras.get(key),
+      }
       const row = this.#decide(context, input)
       // Most changes of endpoints change no decision. An edited Service gets a new row, because it may be another one.
       return before?.services.get(key) === service ? keepIdentity(last, row) : row
@@ -79,7 +116,7 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
     }
     this.#rows = withRows(rows, keys, (key) => built.get(key))
     this.#context = context
-    this.#objects = { services, slices, extras }
+    this.#objects = { services, slices, places, extras }
     return this.#rows
   }
 }

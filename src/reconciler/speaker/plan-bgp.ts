@@ -33,7 +33,7 @@ import { type AvoidCause, nodeRankOf, whyAvoided } from './avoidance.ts'
 import { DecisionTable, type ServiceInput } from './decision-table.ts'
 import { keepToIpv4 } from './ipv4-only.ts'
 import { RouteTable, type ServicePeers } from './route-table.ts'
-import { placeRoutes, SharingGroups } from './shared-nodes.ts'
+import { routingNodes, SharedPlacer } from './shared-nodes.ts'
 
 export interface PeerDecision {
   readonly name: string
@@ -79,7 +79,7 @@ export interface BgpInput
 /** Keeps decisions, routes and the model of FRR from pass to pass. A new planner gives the same plan. */
 export class BgpPlanner {
   readonly #indexOf = memoize(indexPools)
-  readonly #groups = new SharingGroups()
+  readonly #places = new SharedPlacer(routingNodes)
   readonly #decisions = new DecisionTable(announce)
   readonly #waitsOf = memoize(joinWaits)
   readonly #timedOf = memoize(withDefaultTimers)
@@ -90,18 +90,20 @@ export class BgpPlanner {
   readonly #routes = new RouteTable()
   readonly #networks = new NetworkMemo()
   #input: BgpInput | undefined
-  #shared: BgpContext['shared']
 
   /** The same object after most changes of a large cluster: Pods that come and go, and Nodes that report their status. */
   inputOf(world: SpeakerWorld): BgpInput {
-    const { config, namespace, node, nodes, hostname, lbClass, alwaysBlock } = world
+    const { config, namespace, node, nodes, hostname, lbClass, alwaysBlock, ignoreExcludeLb } =
+      world
     const whyExcluded = whyNodeExcluded(world, nodes.get(node))
     const avoided = keepIdentity(this.#input?.avoided, whyAvoided(world, node))
     const rank = nodeRankOf(avoided)
     const pools = this.#indexOf(config.pools)
-    const groups = this.#groups.of({ pools, lbClass }, world.services)
-    this.#shared = keepIdentity(this.#shared, placeRoutes(world, groups))
-    const context = { pools, lbClass, shared: this.#shared, node, whyExcluded, rank }
+    const places = this.#places.of(
+      { pools, lbClass, nodes, peers: config.peers, ignoreExcludeLb },
+      world,
+    )
+    const context = { pools, lbClass, node, whyExcluded, rank }
     const ownNode = {
       labels: labelsOfNode(nodes, node),
       addresses: addressesOfNode(nodes.get(node)),
@@ -115,7 +117,7 @@ export class BgpPlanner {
       problems: problemsOfNode(world, node),
       services: this.#decisions.of(
         context,
-        world,
+        { services: world.services, slices: world.slices, places },
         this.#waitsOf(world.heldWeights, world.unconfirmed),
       ),
       avoided,

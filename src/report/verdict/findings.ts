@@ -250,6 +250,16 @@ export const OBJECT_CAUSES = {
     ANNOUNCE_REASONS.sharersElsewhere,
     'run their Pods on a common node, with a podAffinity for kubernetes.io/hostname or as DaemonSets',
   ),
+  hostNotAdvertised: verdictCause(
+    'NoNode',
+    'it shares the address of another namespace, whose Service no BGPAdvertisement selects',
+    'give that Service the labels of a BGPAdvertisement, or this one an address of its own',
+  ),
+  twoHosts: verdictCause(
+    'NoNode',
+    'its addresses belong to two different namespaces, so only their Services announce them',
+    'name two addresses of one namespace, or split it into one Service for each IP family',
+  ),
   sharedWithSelector: verdictCause(
     'NoNode',
     ANNOUNCE_REASONS.sharedIPWithServiceSelector,

@@ -118,7 +118,7 @@ class Judge {
           : this.#decideAddress(key, offer, this.#causeIn(key, offer))
       return { service: key, addresses: offers.map(decide) }
     }
-    const cause = this.#whyNoAddress(key)
+    const cause = offers === 'sharersElsewhere' ? OBJECT_CAUSES.twoHosts : this.#whyNoAddress(key)
     const addresses = (allocatedAddresses(service) ?? []).map((address) =>
       this.#decideAddress(key, { address, bgp: offers, layer2: offers }, cause),
     )
@@ -145,11 +145,11 @@ class Judge {
     }
     if (!finding.cause) return verdict
     if (cause === OBJECT_CAUSES.sharersElsewhere) {
-      const { served, nodes } = this.#offers.sharedPlaceOf(key)!
+      const { served, nodes } = this.#offers.sharedNodesOf(key)!
       return {
         ...verdict,
         cause,
-        detail: `served: ${someNames(served)} on ${printNodes([...nodes].sort())}`,
+        detail: `served: ${someNames([...served])} on ${printNodes([...nodes].sort())}`,
       }
     }
     if (cause === OBJECT_CAUSES.invalidAdvertisement && this.#unreported.has(offer.address.family))
@@ -245,6 +245,8 @@ class Judge {
       return Object.keys(selector).length > 0 ? OBJECT_CAUSES.noPods : OBJECT_CAUSES.noSelector
     }
     if ([bgp, layer2].includes('sharersElsewhere')) return OBJECT_CAUSES.sharersElsewhere
+    if (bgp === 'noMatchingAdvertisement' && this.#offers.isGuest(key))
+      return OBJECT_CAUSES.hostNotAdvertised
     const isShared = layer2 === 'sharedIPWithServiceSelector'
     return isShared ? OBJECT_CAUSES.sharedWithSelector : this.#withoutAds
   }

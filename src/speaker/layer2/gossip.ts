@@ -100,7 +100,10 @@ export interface GossipOptions {
 /** The gossip ring as the speaker, its metrics and `--l2-ownership` see it. */
 export interface Gossip
   extends Pick<Members, 'isCutOff' | 'isDead' | 'list' | 'counters' | 'hurry' | 'setOwner'>,
-    Pick<RingView, 'avoided' | 'unhealthy' | 'knowledge' | 'offers' | 'setOffer'>,
+    Pick<
+      RingView,
+      'avoided' | 'unhealthy' | 'knowledge' | 'ignoresNamespaces' | 'offers' | 'setOffer'
+    >,
     AsyncDisposable {
   /** False if this machine can never answer on layer 2. Then `stand` does nothing. */
   readonly isEligible: boolean
@@ -138,6 +141,7 @@ const NO_MEMBER: Gossip = {
   avoided: () => undefined,
   unhealthy: () => undefined,
   knowledge: () => new Map(),
+  ignoresNamespaces: () => false,
   offers: () => undefined,
   setOffer: () => {},
   alive: () => NO_MEMBERS,
@@ -206,6 +210,7 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     avoided: () => view.avoided(),
     unhealthy: () => view.unhealthy(),
     knowledge: () => view.knowledge(),
+    ignoresNamespaces: () => view.ignoresNamespaces(),
     offers: () => view.offers(),
     setOffer: (offer) => view.setOffer(offer),
     isUnanimous: () => view.isUnanimous(),

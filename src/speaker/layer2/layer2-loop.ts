@@ -54,6 +54,7 @@ export type GossipEdge = Pick<
   | 'isEligible'
   | 'joinElection'
   | 'knowledge'
+  | 'ignoresNamespaces'
   | 'lans'
   | 'on'
   | 'setOwner'
@@ -284,6 +285,7 @@ export class Layer2Loop {
     | 'areOwnersUnknown'
     | 'isCutOff'
     | 'earlierMembers'
+    | 'ignoresNamespaces'
     | 'ownership'
   > {
     const { gossip, ownership } = this.#options
@@ -302,6 +304,7 @@ export class Layer2Loop {
       unhealthy: gossip?.unhealthy(),
       isCutOff: gossip?.isCutOff(),
       earlierMembers,
+      ignoresNamespaces: gossip?.ignoresNamespaces(),
     }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
   }

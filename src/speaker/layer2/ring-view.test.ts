@@ -42,6 +42,7 @@ class FakeRing extends EventEmitter implements SpeakerRing {
       electsByEvidence: ![this.old, this.withoutLans, this.withTwoRanks, this.withoutEvidence]
         .flat()
         .includes(name),
+      electsByHosts: !this.old.includes(name),
       address: `10.0.0.${name.slice(1)}`,
       state,
       meta: this.#metadata[name] ?? '',
@@ -334,6 +335,16 @@ test('an interface without an address is a guess only when no speaker of 0.4.0 l
     return view.lans()!.get('n2')![0]!.isGuess === true
   })
   assert.deepEqual(guesses, [false, true, false])
+})
+
+test('the election ignores namespaces only while such a speaker lives', () => {
+  using it = start()
+  it.ring.old = ['n2']
+  const answers = ['alive', 'dead'].map((n2) => {
+    it.ring.become({ n1: 'alive', n2 })
+    return it.view.ignoresNamespaces()
+  })
+  assert.deepEqual(answers, [true, false])
 })
 
 test('the fast detector rests unless layer 2 is in use or a speaker takes part in the hand-over', () => {

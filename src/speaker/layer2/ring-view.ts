@@ -36,6 +36,7 @@ interface RingRow {
   readonly electsByLans: boolean
   readonly electsByHealth: boolean
   readonly electsByEvidence: boolean
+  readonly electsByHosts: boolean
 }
 
 /** The part of layer 2 that this speaker cannot do. */
@@ -181,6 +182,11 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     const living = this.#livingRows()
     const isElectedBy = living.every(({ electsByHealth }) => electsByHealth)
     return isElectedBy ? this.#facts.of(living).unhealthy : undefined
+  }
+
+  /** Whether a living speaker knows no hosts and guests of shared addresses. */
+  ignoresNamespaces(): boolean {
+    return this.#livingRows().some(({ electsByHosts }) => !electsByHosts)
   }
 
   knowledge(): MemberKnowledge {

@@ -157,6 +157,7 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
 
 export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdges['gossip']> {
   readonly knowledge = () => new Map()
+  readonly ignoresNamespaces = () => false
   #alive: ReadonlySet<string> = new Set()
   readonly isEligible = true
   /** The latest argument of `joinElection`. */

@@ -106,8 +106,8 @@ export function decideL2(context: L2Context, input: ServiceInput<SlotPriorities>
   const found = serviceOnL2(context, input)
   if ('because' in found) return no(found.because, found.pool)
   if (found.slots.length > 1) return decideSlots(context, found, priorities)
-  // The first address decides for all, so that the two addresses of a dual-stack Service have one owner.
-  const address = found.addresses[0]!
+  // One address decides for all, so that the two addresses of a dual-stack Service have one owner.
+  const address = found.electedBy
   const [priority] = priorities
   const elect = (nodes: readonly string[]) => draft.winner(nodes, address, node)
   const owner = elect(candidates.finalists(found, address, priority?.nodes))
@@ -140,7 +140,7 @@ function decideSlots(
     addresses: addresses.map(({ text }) => text),
     l2: decideSlot(
       context,
-      { ...found, addresses },
+      { ...found, addresses, electedBy: addresses[0]! },
       { owner: owners[at], priority: priorities[at] },
     ),
   }))
@@ -166,8 +166,7 @@ function decideSlot(
   { owner: elected, priority, passedOver }: SlotElection,
 ): L2Decision {
   const { candidates, links } = context
-  const { pool, addresses, ads } = found
-  const address = addresses[0]!
+  const { pool, addresses, ads, electedBy: address } = found
   const owner = standsBy(context, found) ? context.node : elected
   const insteadOf =
     passedOver === undefined || passedOver === owner ? {} : { insteadOf: passedOver }
@@ -187,7 +186,7 @@ function decideSlot(
     .filter(({ text }) => gateways.has(text) && !nodeAt.has(text))
     .map(({ text }) => ({ address: text, ...OF_GATEWAY }))
   if (own.length === 0) {
-    if (ofGateways.length === 0) return no('addressOfNode', pool, nodeAt.get(address.text))
+    if (ofGateways.length === 0) return no('addressOfNode', pool, nodeAt.get(addresses[0]!.text))
     return { ...no('addressOfGateway', pool, owner), unanswered: ofGateways }
   }
   const interfaces = interfacesOf(ads, owner)
@@ -217,10 +216,10 @@ function decideSlot(
  */
 function standsBy(
   { node, isBehind, candidates }: L2Context,
-  { ads, addresses, localNodes }: ServiceOnL2,
+  { ads, electedBy, localNodes }: ServiceOnL2,
 ): boolean {
   if (!isBehind || !localNodes?.has(node)) return false
-  return isAmong(candidates.listFor(ads, addresses[0]!).nodes, node)
+  return isAmong(candidates.listFor(ads, electedBy).nodes, node)
 }
 
 const OF_GATEWAY = {
@@ -241,7 +240,7 @@ const questionOf = (
 /** The reason why this node was no candidate, or that another node won. */
 function whyNotThisNode(
   { node, whyNoCandidate, candidates }: L2Context,
-  { ads, localNodes, ownNodes, addresses }: ServiceOnL2,
+  { ads, localNodes, ownNodes, electedBy }: ServiceOnL2,
   { owner, isHeld }: { readonly owner: string | undefined; readonly isHeld: boolean },
 ): AnnounceReason {
   const whyExcluded = whyLeftOut(ads, node) ?? whyNoCandidate
@@ -250,7 +249,7 @@ function whyNotThisNode(
     return ownNodes === 'all' || ownNodes?.has(node) ? 'noPodOfSharer' : 'noLocalEndpoints'
   if (owner === undefined) return 'otherOwner'
   if (candidates.ranksBehind({ node, owner })) return 'nodeAvoided'
-  const { able, returned } = candidates.listFor(ads, addresses[0]!)
+  const { able, returned } = candidates.listFor(ads, electedBy)
   if (!isAmong(returned, owner)) return 'noWorkingInterface'
   const isOwnerBetter = (nodes: readonly string[]) => !isAmong(nodes, node) && isAmong(nodes, owner)
   if (isOwnerBetter(able) || isOwnerBetter(returned)) return 'interfaceDown'

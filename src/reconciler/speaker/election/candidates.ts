@@ -45,6 +45,10 @@ import { ALL_ABLE, answersFor, canAnswer, interfacesOf, type UnableNodes } from 
 export interface ServiceOnL2 extends PoolAndAddresses {
   /** The groups of addresses that have one owner each. Most Services have one. */
   readonly slots: readonly (readonly Address[])[]
+  /** The address whose election counts for a Service with one slot. Its own first one, unless it shares. */
+  readonly electedBy: Address
+  /** Its address belongs to another namespace. */
+  readonly isGuest?: true
   /** The advertisements of the pool that select the Service. */
   readonly ads: readonly L2Ad[]
   /** With `needsOwnPod`, only nodes with a serving endpoint can win. Undefined: any node can. */
@@ -70,18 +74,22 @@ export interface ServiceContext extends AddressContext {
 
 export function serviceOnL2(
   context: ServiceContext,
-  { service, slices }: Pick<ServiceInput, 'service' | 'slices'>,
+  { service, slices, place }: Pick<ServiceInput, 'service' | 'slices' | 'place'>,
 ): ServiceOnL2 | NotOnL2 {
-  const found = poolAndAddressesOf(context, service)
+  const found = place?.bar ?? poolAndAddressesOf(context, service)
   if (typeof found === 'string') return { because: found }
-  return serviceInPool(context, found, { service, slices })
+  return serviceInPool(context, found, { service, slices, place })
+}
+
+interface PredictedInput extends Pick<ServiceInput, 'service' | 'place'> {
+  readonly slices: ServiceInput['slices'] | undefined
 }
 
 /** A prediction may lack the `slices`. The endpoints then exclude no node. */
 export function serviceInPool(
   context: ServiceContext,
   { pool, addresses }: PoolAndAddresses,
-  { service, slices }: { service: Service; slices: ServiceInput['slices'] | undefined },
+  { service, slices, place }: PredictedInput,
 ): ServiceOnL2 | NotOnL2 {
   if (pool.l2.length === 0) return { because: 'notOwner', pool }
   const ads = adsFor(pool, service)
@@ -90,12 +98,12 @@ export function serviceInPool(
     return { because: 'sharedIPWithServiceSelector', pool }
   }
   if (slices && !hasUsableEndpoint(slices)) return { because: 'noEndpoints', pool }
-  const key = context.shared?.size ? serviceKey(service) : ''
-  const place = slices && context.shared?.get(key)
-  if (place?.served.includes(key) === false) return { because: 'sharersElsewhere', pool }
+  const chosen = slices && place?.chosen
+  if (chosen?.served.has(serviceKey(service)) === false)
+    return { because: 'sharersElsewhere', pool }
   const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
   const ownNodes = slices && needsOwnPod(service.spec) ? nodesWithPods(slices) : undefined
-  const nodes = place?.nodes ?? ownNodes
+  const nodes = chosen?.nodes ?? ownNodes
   const { currentMembers } = context
   const needsCurrent =
     currentMembers && !isKnownToEarlierVersions(context, { pool, addresses }, service)
@@ -103,9 +111,11 @@ export function serviceInPool(
     pool,
     addresses,
     slots: context.spreadsSlots && hasSeveral(addresses) ? slotsOf(addresses) : [addresses],
+    electedBy: place?.electedBy ?? addresses[0]!,
+    ...(place?.hostLabels && { isGuest: true }),
     ads,
     localNodes: needsCurrent ? (nodes?.intersection(currentMembers) ?? currentMembers) : nodes,
-    ...(place && { ownNodes: ownNodes ?? 'all' }),
+    ...(chosen && { ownNodes: ownNodes ?? 'all' }),
   }
 }
 

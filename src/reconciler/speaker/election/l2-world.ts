@@ -37,6 +37,8 @@ export interface L2World extends SpeakerWorld {
   readonly unhealthy?: ReadonlySet<string> | undefined
   /** The members that run an earlier version or MetalLB, and so take some Services for unserved. */
   readonly earlierMembers?: ReadonlySet<string> | undefined
+  /** A member knows no hosts and guests of shared addresses, so all elect as it does. */
+  readonly ignoresNamespaces?: boolean | undefined
   /** Absent: the hash alone elects the owner, as in MetalLB. */
   readonly ownership?: Ownership | undefined
 }

@@ -77,12 +77,15 @@ function* ownedAddressesIn(
   meter: StepMeter,
 ): Steps<OwnedAddress[]> {
   const byAddress = new Map<string, OwnedAddress>()
-  for (const { key: service, found } of services) {
-    if ('because' in found) continue
+  const onL2 = services.flatMap(({ key, found }) => ('because' in found ? [] : { key, found }))
+  const { hosts = [], guests = [] } = Object.groupBy(onL2, ({ found }) =>
+    found.isGuest ? 'guests' : 'hosts',
+  )
+  for (const { key: service, found } of [...hosts, ...guests]) {
     const isSingle = found.slots.length === 1
     for (const [slot, addresses] of found.slots.entries()) {
       if (meter.isStepOver()) yield
-      const address = addresses[0]!
+      const address = isSingle ? found.electedBy : addresses[0]!
       const key = isSingle ? address.text : `${service} ${slot}`
       const owned = byAddress.get(key) ?? {
         address,
@@ -94,6 +97,8 @@ function* ownedAddressesIn(
       }
       byAddress.set(key, owned)
       owned.services.push(service)
+      // A guest may bring an old status from its last address, which must not move this one.
+      if (found.isGuest && owned.holders.size > 0) continue
       for (const [node, holding] of holders.get(service) ?? [])
         if (isHoldingOf(holding, owned, slot)) addHolder(owned, node, holding.since)
     }

@@ -12,8 +12,8 @@ import { runAtOnce, StepMeter, type Steps, WORK_AT_ONCE } from '../../../tasks/s
 import { allocatedAddresses, whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
-import { DecisionTable, type ServiceInput } from '../decision-table.ts'
-import { placeSharers, SharingGroups } from '../shared-nodes.ts'
+import { DecisionTable, type ServiceInput, type SharedPlaces } from '../decision-table.ts'
+import { type PlaceContext, SharedPlacer, type SharerInput } from '../shared-nodes.ts'
 import { decideL2, type L2Context } from './announce-l2.ts'
 import {
   advertisedRowOf,
@@ -59,7 +59,7 @@ export class Layer2Planner {
   readonly #homesOf = memoize(slotHomesOf)
   readonly #advertised = new DecisionTable(advertisedRowOf)
   readonly #nodesInPools = memoize(nodesInPools)
-  readonly #groups = new SharingGroups()
+  readonly #places = new SharedPlacer(answeringNodes)
   readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
     key: input.key,
@@ -80,7 +80,6 @@ export class Layer2Planner {
   #avoided: ReadonlySet<string> | undefined
   #unhealthy: ReadonlySet<string> | undefined
   #nodeAt: L2Context['nodeAt'] | undefined
-  #shared: L2Context['shared']
   #currentMembers: L2Context['currentMembers']
   #draft = new ElectionDraft(this.#elections)
 
@@ -125,19 +124,18 @@ export class Layer2Planner {
     if (!usesLayer2(world)) return NO_LAYER2_DECISIONS
     const context = this.contextOf(world)
     const { ownership } = world
+    const places = this.#placesOf(world, context.candidates)
+    const objects = { services: world.services, slices: world.slices, places }
     const priorities =
       ownership &&
       (yield* this.#prioritiesOf(
-        yield* this.#servicesOnL2.inSteps(
-          { ...this.#serviceContextOf(world), shared: context.shared },
-          world,
-        ),
+        yield* this.#servicesOnL2.inSteps(this.#serviceContextOf(world), objects),
         context.candidates,
         ownership.mode,
         ownership.holders,
       ))
     const meter = new StepMeter(() => this.#elections.digests)
-    const services = yield* this.#decisions.inSteps(context, world, priorities, meter)
+    const services = yield* this.#decisions.inSteps(context, objects, priorities, meter)
     this.#elections.keepOnly(() =>
       world.services
         .values()
@@ -167,10 +165,8 @@ export class Layer2Planner {
       this.#avoided,
       this.#unhealthy,
     )
-    this.#shared = keepIdentity(this.#shared, this.#placeAnswers(world, candidates))
     return {
       ...this.#serviceContextOf(world),
-      shared: this.#shared,
       candidates,
       draft: this.#draft,
       // They change with the Nodes, and would have every Service decided again.
@@ -187,20 +183,17 @@ export class Layer2Planner {
     }
   }
 
-  /** A node counts for a Service while it lives, and its interfaces can answer. */
-  #placeAnswers(world: L2World, candidates: Candidates): L2Context['shared'] {
-    // An earlier version elects for each Service alone. With two rules, each node could count on another one.
-    if (world.earlierMembers?.size) return undefined
-    // The same holds for a node with old objects. See `standsBy`.
-    if (world.isBehind) return undefined
-    const context = this.#serviceContextOf(world)
-    const groups = this.#groups.of(context, world.services)
-    return placeSharers(groups, ({ key, service }) => {
-      const found = serviceOnL2(context, { service, slices: world.slices.get(key) ?? [] })
-      if ('because' in found) return []
-      const { returned } = candidates.listFor(found.ads, found.addresses[0]!)
-      return returned.filter((node) => found.localNodes?.has(node) ?? true)
-    })
+  #placesOf(world: L2World, candidates: Candidates): SharedPlaces {
+    // Before 0.5.0, a speaker elects for each Service alone. With two rules, each node could count on another one.
+    const hasEarlier = Boolean(world.earlierMembers?.size)
+    const context = {
+      ...this.#serviceContextOf(world),
+      nodes: world.nodes,
+      ignoresNamespaces: hasEarlier || world.ignoresNamespaces,
+      // The same holds for a node with old objects. See `standsBy`.
+      candidates: hasEarlier || world.isBehind ? undefined : candidates,
+    }
+    return this.#places.of(context, world)
   }
 
   #homesIn(
@@ -226,6 +219,19 @@ export class Layer2Planner {
       spreadsSlots: !members || avoided !== undefined,
     }
   }
+}
+
+interface AnswerContext extends ServiceContext, PlaceContext {
+  /** Undefined: no node counts, so each Service keeps its own nodes. */
+  readonly candidates: Candidates | undefined
+}
+
+/** A node counts for a Service while it lives, and its interfaces can answer. */
+function answeringNodes(context: AnswerContext, sharer: SharerInput): readonly string[] {
+  const found = serviceOnL2(context, sharer)
+  if ('because' in found || !context.candidates) return []
+  const { returned } = context.candidates.listFor(found.ads, found.electedBy)
+  return returned.filter((node) => found.localNodes?.has(node) ?? true)
 }
 
 const announce = (context: L2Context, input: ServiceInput<SlotPriorities>): Layer2Announcement => ({
@@ -317,7 +323,7 @@ export function withoutSilent(plan: Layer2Decisions, silent: ReadonlySet<string>
   return { ...plan, l2: { ...plan.l2, statuses: statusesOf(answering) } }
 }
 
-/** Services that share an address may have another first address each. */
+/** Beside earlier speakers, the Services of an address may be elected by another address each. */
 const lowerOf = (a: Uint8Array | undefined, b: Uint8Array): Uint8Array =>
   a && Buffer.compare(a, b) < 0 ? a : b
 

@@ -75,12 +75,13 @@ for (const [title, advertisement, options, expected] of [
   })
 }
 
-test('an address that Services share has the best of their ranks', () => {
+test('beside an earlier speaker, an address that Services share has the best of their ranks', () => {
   const sharer = (name: string, ...ips: string[]) => [
     service(name, {}, { ips }),
     podsOn(name, 'n1'),
   ]
-  const rankOfV6 = (...given: Given[]) => planOf([ALL, ...given]).l2!.addresses.at(-1)!.rank!
+  const rankOfV6 = (...given: Given[]) =>
+    planOf([ALL, ...given], { ignoresNamespaces: true }).l2!.addresses.at(-1)!.rank!
   const [best] = [rankOfV6(...web(V4, V6)), rankOfV6(...web(V6))].sort(Buffer.compare)
   assert.deepEqual(rankOfV6(...sharer('a', V4, V6), ...sharer('b', V6)), best)
   assert.deepEqual(rankOfV6(...sharer('a', V6), ...sharer('b', V4, V6)), best)
