@@ -2905,6 +2905,24 @@ spec:
                   type: array
                   items:
                     type: string
+                hosts:
+                  description: The namespaces of each address that several of them share. The first one chooses the nodes and
+                    the advertisements.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      address:
+                        description: An address that several namespaces share.
+                        type: string
+                      namespaces:
+                        description: In the order in which they got it.
+                        type: array
+                        items:
+                          type: string
+                    required:
+                      - address
+                      - namespaces
                 nodeNetworks:
                   description: The result of `nodeNetwork`, for each of its IP families.
                   type: array

@@ -1,5 +1,5 @@
 // Pure. Counts the used, reserved, retained and available addresses of every pool, for the pools' status and for metrics.
-import type { RetainedAddress } from '../api/specs/ip-address-pool.ts'
+import type { AddressHosts, RetainedAddress } from '../api/specs/ip-address-pool.ts'
 import type { NodeNetworkStatus } from '../api/specs/node-network.ts'
 import type { Address, Family } from '../net/address.ts'
 import type { AddressInventory } from './allocate.ts'
@@ -23,6 +23,8 @@ export interface PoolStatus {
   readonly unusedRetained?: number
   /** Absent without any. See `acceptedSharers`. */
   readonly sharers?: readonly string[]
+  /** Absent without any. See `hosts.ts`. */
+  readonly hosts?: readonly AddressHosts[]
   readonly isDisabled?: true
   /** Only for a pool with `nodeNetwork`. */
   readonly nodeNetworks?: readonly NodeNetworkStatus[]
@@ -34,6 +36,7 @@ export function poolStatuses(
   served: ReadonlyMap<string, number>,
   networks: ReadonlyMap<string, readonly NodeNetworkStatus[]>,
   sharers: ReadonlyMap<string | undefined, readonly string[]>,
+  hosts: ReadonlyMap<string, readonly AddressHosts[]>,
 ): Map<string, PoolStatus> {
   const statuses = new Map<string, PoolStatus>()
   for (const [name, pool] of index.byName) {
@@ -60,6 +63,7 @@ export function poolStatuses(
       ...(pool.retainFor ? { retained, unusedRetained: unused.length } : {}),
       ...(pool.nodeNetwork && { nodeNetworks: networks.get(name)! }),
       ...(sharers.has(name) && { sharers: sharers.get(name)! }),
+      ...(hosts.has(name) && { hosts: hosts.get(name)! }),
       ...(pool.disabled && { isDisabled: true }),
     })
   }

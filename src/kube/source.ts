@@ -5,7 +5,7 @@ import type { EndpointSlice, ServiceCondition } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP } from '../api/kinds.ts'
 import { shortLabel } from '../api/short-name.ts'
-import type { RetainedAddress } from '../api/specs/ip-address-pool.ts'
+import type { AddressHosts, RetainedAddress } from '../api/specs/ip-address-pool.ts'
 import type { NodeNetworkStatus } from '../api/specs/node-network.ts'
 import { type ObjectRef, type Problem, problemAt } from '../config/problem.ts'
 import type { StatusWrite } from '../ipam/service-case.ts'
@@ -75,6 +75,7 @@ export const POOL_COUNTERS = [
 export type PoolCounters = Readonly<Record<(typeof POOL_COUNTERS)[number], bigint>> & {
   readonly retained?: readonly RetainedAddress[]
   readonly sharers?: readonly string[]
+  readonly hosts?: readonly AddressHosts[]
   readonly nodeNetworks?: readonly NodeNetworkStatus[]
 }
 
@@ -83,6 +84,7 @@ export const writtenPoolStatus = (pool: PoolCounters): object => ({
   ...Object.fromEntries(POOL_COUNTERS.map((name) => [name, pool[name]])),
   ...(pool.retained?.length ? { retained: pool.retained } : {}),
   ...(pool.sharers && { sharers: pool.sharers }),
+  ...(pool.hosts && { hosts: pool.hosts }),
   ...(pool.nodeNetworks && { nodeNetworks: pool.nodeNetworks }),
 })
 

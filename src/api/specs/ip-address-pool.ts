@@ -181,12 +181,26 @@ const WithRetained = z.object({ retained: z.array(RetainedAddress.strip()).optio
 export const retainedIn = (status: unknown): RetainedAddress[] =>
   WithRetained.parse(status).retained ?? []
 
-const WithSharers = z.object({ status: z.object({ sharers: z.array(z.string()) }) })
-const SHARERS = new WeakMap<object, ReadonlySet<string>>()
+const AddressHosts = z.strictObject({
+  address: z.string().meta({ description: 'An address that several namespaces share.' }),
+  namespaces: z.array(z.string()).meta({ description: 'In the order in which they got it.' }),
+})
+export type AddressHosts = z.output<typeof AddressHosts>
+
+const WithSharing = z
+  .object({
+    sharers: z
+      .array(z.string())
+      .catch([])
+      .transform((digests) => new Set(digests)),
+    hosts: z.array(AddressHosts.strip()).catch([]),
+  })
+  .catch(() => ({ sharers: new Set<string>(), hosts: [] }))
+const SHARING = new WeakMap<object, z.output<typeof WithSharing>>()
 
 /** Takes the whole pool. A plan asks once for each Service with a shared address. */
-export const sharersIn = (pool: object = {}): ReadonlySet<string> =>
-  SHARERS.getOrInsertComputed(pool, () => new Set(WithSharers.safeParse(pool).data?.status.sharers))
+export const sharersIn = (pool: object = {}): z.output<typeof WithSharing> =>
+  SHARING.getOrInsertComputed(pool, () => WithSharing.parse('status' in pool && pool.status))
 
 /** The entries in the JSON text of a whole pool. Any user may write the text, and one that is no JSON has none. */
 export function retainedInFile(text: string): RetainedAddress[] {
@@ -215,6 +229,10 @@ export const IpAddressPoolStatus = z.strictObject({
   sharers: z.array(z.string()).optional().meta({
     description:
       'A digest of each Service that shares an address with another namespace. If two of them can no longer share, it tells a new controller which one has changed.',
+  }),
+  hosts: z.array(AddressHosts).optional().meta({
+    description:
+      'The namespaces of each address that several of them share. The first one chooses the nodes and the advertisements.',
   }),
   nodeNetworks: z.array(NodeNetworkStatus).optional().meta({
     description: 'The result of `nodeNetwork`, for each of its IP families.',

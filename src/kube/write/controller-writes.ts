@@ -88,7 +88,12 @@ export class ControllerWrites {
       everyMs: WRITE_EVERY_MS.IPAddressPool,
       contentOf: ([, counters]) =>
         POOL_COUNTERS.map((name) => counters[name]).join() +
-        JSON.stringify([counters.retained, counters.sharers, counters.nodeNetworks]),
+        JSON.stringify([
+          counters.retained,
+          counters.sharers,
+          counters.hosts,
+          counters.nodeNetworks,
+        ]),
       isRival: hasWritten('f:status'),
       onDrained: (hasNews) => {
         if (hasNews) onChange()

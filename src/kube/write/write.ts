@@ -151,13 +151,15 @@ export async function writePool(
   const isSame =
     POOL_COUNTERS.every((counter) => isCount(current[counter], counters[counter])) &&
     isDeepStrictEqual(retainedIn(current), counters.retained ?? []) &&
-    isDeepStrictEqual([...sharersIn(pool)], counters.sharers ?? []) &&
+    isDeepStrictEqual([...sharersIn(pool).sharers], counters.sharers ?? []) &&
+    isDeepStrictEqual(sharersIn(pool).hosts, counters.hosts ?? []) &&
     isDeepStrictEqual(nodeNetworksOf(pool), counters.nodeNetworks ?? [])
   if (isSame) return undefined
   // A merge patch removes a field with null.
   const status = {
     ...('retained' in current && { retained: null }),
     ...('sharers' in current && { sharers: null }),
+    ...('hosts' in current && { hosts: null }),
     ...('nodeNetworks' in current && { nodeNetworks: null }),
     ...writtenPoolStatus(counters),
   }

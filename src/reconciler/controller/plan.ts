@@ -38,6 +38,7 @@ import {
   settleHolders,
   type WaitingService,
 } from '../../ipam/holders.ts'
+import { recordHosts } from '../../ipam/hosts.ts'
 import { claim, skipInSearches, usersOf } from '../../ipam/ledger.ts'
 import { chooseNetworks } from '../../ipam/network-choice.ts'
 import { checkNewAddresses, type TrialEvidence } from '../../ipam/new-addresses.ts'
@@ -75,7 +76,9 @@ export interface ControllerPlan {
 /** Results of earlier passes. The plan is right without them, but may take longer. */
 export interface PreviousPass {
   /** Shows which Service changed: when two can no longer share an address, that one loses it. */
-  readonly previous?: Pick<ControllerPlan, 'decisions'> | undefined
+  readonly previous?:
+    | (Pick<ControllerPlan, 'decisions'> & Partial<Pick<ControllerPlan, 'pools'>>)
+    | undefined
   readonly memo?: ControllerMemo
   /** Without them, every address in a status counts as an old one. */
   readonly gifts?: RecentGifts
@@ -168,8 +171,13 @@ export function planController(
   const { deletedPools = new Set() } = world
   const { ledger } = table
   const outcomes: ServiceOutcomes = new Map()
-  const isStored = (pool: string, sharer: string) =>
-    sharersIn(world.storedPools.get(`${world.namespace}/${pool}`)).has(sharer)
+  const storedOf = (pool: string) => sharersIn(world.storedPools.get(`${world.namespace}/${pool}`))
+  const isStored = (pool: string, sharer: string) => storedOf(pool).sharers.has(sharer)
+  // The write of the last record may be under way.
+  const hostsOf = (pool: string) => {
+    const last = previous?.pools?.get(pool)
+    return last ? (last.hosts ?? []) : storedOf(pool).hosts
+  }
   const history = { previous: previous?.decisions ?? [], gifts, isStored, now: world.now }
   retention.follow(world, index, history.previous)
   const ofNetwork = memo.ofNetwork(index, world.nodes, world.config.peers, reports)
@@ -207,6 +215,7 @@ export function planController(
     served,
     chooseNetworks(world, reports),
     acceptedSharers(ledger, outcomes),
+    recordHosts(table, outcomes, { previous: history.previous, hostsOf }),
   )
   return { decisions, writes, pools, problems: world.problems }
 }

@@ -36,8 +36,8 @@ import {
 import { SharingGroups } from '../speaker/sharing-groups.ts'
 
 export interface OfferWorld
-  extends Pick<SpeakerWorld, 'config' | 'nodes' | 'lbClass' | 'ignoreExcludeLb' | 'services'>,
-    Pick<PlaceObjects, 'slices'> {
+  extends Pick<SpeakerWorld, 'config' | 'nodes' | 'lbClass' | 'ignoreExcludeLb'>,
+    PlaceObjects {
   /** The BGPPeers with the values of a node, where a command has them. Otherwise only its labels tell. */
   readonly peersOf?: ((node: string) => readonly Peer[]) | undefined
 }

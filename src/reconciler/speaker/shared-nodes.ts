@@ -23,11 +23,12 @@ import {
   type SharingContext,
   type SharingGroup,
   SharingGroups,
+  type SharingObjects,
 } from './sharing-groups.ts'
 
 export interface PlaceContext extends SharingContext, Pick<World, 'nodes'> {}
 
-export interface PlaceObjects extends Pick<World, 'services'> {
+export interface PlaceObjects extends SharingObjects {
   readonly slices: { get(service: string): readonly EndpointSlice[] | undefined }
 }
 
@@ -57,12 +58,12 @@ export class SharedPlacer<Context extends PlaceContext> {
   }
 
   /** The same object until a place may have changed. */
-  of(context: Context, { services, slices }: PlaceObjects): SharedPlaces {
+  of(context: Context, objects: PlaceObjects): SharedPlaces {
     if (!hasSameFields(this.#context, context)) this.#context = context
-    const { groups, barred } = this.#groups.of(context, services)
+    const { groups, barred } = this.#groups.of(context, objects)
     const places = groups.map((group) => {
       const place = this.#placers.getOrInsertComputed(group[0]!, () => groupPlacer(this.#nodesOf))
-      const own = group.map(({ key }) => slices.get(key) ?? NO_SLICES)
+      const own = group.map(({ key }) => objects.slices.get(key) ?? NO_SLICES)
       return place(this.#context!, group, own)
     })
     return this.#join(places, barred)

@@ -2,11 +2,14 @@
 // the host, and the others are its guests. All speakers must find the same, so only the objects count, and no memory.
 import type { Service } from '../../api/core.ts'
 import { selectorOfLabels } from '../../api/fields/selector.ts'
+import { sharersIn } from '../../api/specs/ip-address-pool.ts'
 import { needsOwnPod } from '../../config/config.ts'
 import { memoize } from '../../config/incremental/memoize.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import { changedKeys } from '../../config/incremental/sorted-map.ts'
 import { compareText } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
+import { seniorityOf } from '../../ipam/hosts.ts'
 import type { PoolAndAddresses } from '../../ipam/pool-index.ts'
 import { type AddressRequest, addressRequestOf, heldAddresses } from '../../ipam/request.ts'
 import { whyNotShared } from '../../ipam/sharing.ts'
@@ -26,7 +29,7 @@ export interface Sharer extends PoolAndAddresses {
   readonly namespace: string
   /** Equal for Services with the same Pods. Undefined if any node may announce it. */
   readonly pods: string | undefined
-  /** The Service with the lowest one has the best claim to its address. */
+  /** Orders the Services of a namespace, and the namespaces that the pool's status does not list. */
   readonly seniority: string
 }
 
@@ -39,6 +42,18 @@ export interface SharedAddresses {
   readonly barred: ReadonlyMap<string, SharingBar>
 }
 
+export type SharingObjects = Pick<World, 'services' | 'storedPools'>
+
+/** By address: its namespaces, in the order that the controller has recorded. */
+type Arrivals = ReadonlyMap<string, readonly string[]>
+
+const NO_ARRIVALS: Arrivals = new Map()
+
+function arrivalsIn(pools: World['storedPools']): Arrivals {
+  const all = pools.values().flatMap((pool) => sharersIn(pool).hosts)
+  return new Map(all.map(({ address, namespaces }) => [address, namespaces]))
+}
+
 /** A pass costs time for the changed Services, and for those that share. A new object gives the same result. */
 export class SharingGroups {
   #services: World['services'] = new Map()
@@ -47,13 +62,17 @@ export class SharingGroups {
   readonly #holdersOf = new Map<string, Set<string>>()
   #sharing: World['services'] = new Map()
   readonly #sharers = new DecisionTable(sharerOf)
+  readonly #arrivalsIn = memoize(arrivalsIn)
+  #arrivals = NO_ARRIVALS
   readonly #groupsOf = memoize(groupsOf)
 
-  of(context: SharingContext, services: World['services']): SharedAddresses {
+  of(context: SharingContext, { services, storedPools }: SharingObjects): SharedAddresses {
     const { pools, lbClass, ignoresNamespaces } = context
     this.#follow(services)
+    this.#arrivals = keepIdentity(this.#arrivals, this.#arrivalsIn(storedPools))
     const objects = { services: this.#sharing, slices: NO_SLICES }
-    return this.#groupsOf(this.#sharers.of({ pools, lbClass, ignoresNamespaces }, objects))
+    const sharers = this.#sharers.of({ pools, lbClass, ignoresNamespaces }, objects)
+    return this.#groupsOf(sharers, ignoresNamespaces ? NO_ARRIVALS : this.#arrivals)
   }
 
   /** The statuses count, not the annotation: a Service that removes it keeps the address for the grace period. */
@@ -101,26 +120,26 @@ function sharerOf(context: SharingContext, { key, service }: ServiceInput): Shar
     : {
         namespace: request.namespace,
         pods: selector === '' ? key : `${request.namespace} ${selector}`,
-        seniority: `${claimOf(request)} ${age}`,
+        seniority: seniorityOf({ service, request }),
       }
   const ownPods = needsOwnPod(service.spec) ? pods : undefined
   return { ...found, key, service, request, namespace, pods: ownPods, seniority }
 }
 
-/** A Service joins another namespace only by naming the address. So one that names none was there before any guest. */
-function claimOf({ wanted, statusWriter }: AddressRequest): number {
-  if (statusWriter) return 2
-  return 'because' in wanted || wanted.length > 0 ? 1 : 0
-}
-
 /** `sharers` are sorted by key, and those of equal seniority stay in that order. */
-function groupsOf(sharers: readonly Sharer[]): SharedAddresses {
+function groupsOf(sharers: readonly Sharer[], arrivals: Arrivals): SharedAddresses {
+  const turns = new Map(sharers.map((sharer) => [sharer, turnOf(sharer, arrivals)]))
+  const bySeniority = (a: Sharer, b: Sharer): number =>
+    turns.get(a)! - turns.get(b)! || compareText(a.seniority, b.seniority)
   const barred = new Map<string, SharingBar>()
   const groupAt = new Map<string, Sharer[]>()
+  const disputed = disputedIn(sharers)
   for (const sharer of sharers.toSorted(bySeniority)) {
     const met = [...new Set(sharer.addresses.map(({ text }) => groupAt.get(text)))]
     const [first = [], ...others] = met.filter((group) => group !== undefined)
-    const bar = whyBarred(sharer, [first, ...others])
+    // With two hosts, that of one address would choose the nodes for the other.
+    const hasTwoHosts = others.some(([host]) => host!.namespace !== first[0]!.namespace)
+    const bar = disputed.has(sharer) ? 'noIPAllocated' : hasTwoHosts && 'sharersElsewhere'
     if (bar) {
       barred.set(sharer.key, bar)
       continue
@@ -134,21 +153,26 @@ function groupsOf(sharers: readonly Sharer[]): SharedAddresses {
   return { groups: [...new Set(groupAt.values())].filter(({ length }) => length > 1), barred }
 }
 
-const bySeniority = (a: Sharer, b: Sharer): number => compareText(a.seniority, b.seniority)
-
-/** `groups` have the Services that come before this one at its addresses. */
-function whyBarred(sharer: Sharer, groups: readonly SharingGroup[]): SharingBar | undefined {
-  // The controller would withdraw its confirmation, but perhaps none runs.
-  if (sharer.request.statusWriter && groups.flat().some((holder) => disputes(sharer, holder)))
-    return 'noIPAllocated'
-  // Otherwise the host of one address would choose the nodes for the other.
-  const hosts = new Set(groups.map(([first]) => first?.namespace))
-  return hosts.size > 1 ? 'sharersElsewhere' : undefined
+/** 0 unless its namespace is a guest at one of its addresses. A namespace that the record lacks has come after all others. */
+function turnOf({ addresses, namespace }: Sharer, arrivals: Arrivals): number {
+  const turns = addresses.map(({ text }) => {
+    const known = arrivals.get(text) ?? []
+    return known.includes(namespace) ? known.indexOf(namespace) : known.length
+  })
+  return Math.max(...turns)
 }
 
-function disputes({ request, addresses, pool }: Sharer, holder: Sharer): boolean {
-  if (holder.request.statusWriter) return false
-  if (!holder.addresses.some(({ text }) => addresses.some((own) => own.text === text))) return false
-  const rules = { takesAnyBackend: pool.localSharing ?? false }
-  return whyNotShared(holder.request.terms, request.terms, rules) !== undefined
+/** The statuses of other programs with the address of a Service that does not share it. The controller rejects them, if one runs. */
+function disputedIn(sharers: readonly Sharer[]): ReadonlySet<Sharer> {
+  const own = sharers.filter(({ request }) => !request.statusWriter)
+  const held = own.flatMap(({ addresses, request }) =>
+    addresses.map(({ text }) => ({ text, request })),
+  )
+  const holders = Map.groupBy(held, ({ text }) => text)
+  const isDisputed = ({ request, addresses, pool }: Sharer) => {
+    const rules = { takesAnyBackend: pool.localSharing ?? false }
+    const others = addresses.flatMap(({ text }) => holders.get(text) ?? [])
+    return others.some((other) => whyNotShared(other.request.terms, request.terms, rules))
+  }
+  return new Set(sharers.filter((sharer) => sharer.request.statusWriter && isDisputed(sharer)))
 }
