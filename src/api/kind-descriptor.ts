@@ -41,7 +41,7 @@ export interface WrittenKind extends AnyKind, KindVersion {
    */
   readonly role: 'configuration' | 'settings'
   readonly isSpecRequired?: true
-  /** `must-gather` reads such kinds first, and then removes their passwords everywhere. */
+  /** Messages quote less of such kinds. `must-gather` reads them first, and then removes their passwords everywhere. */
   readonly hasPasswords?: true
   /** A rule for the whole object. */
   readonly check?: (object: { metadata: { name: string } }, ctx: z.core.$RefinementCtx) => void

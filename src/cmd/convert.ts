@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs'
 import { parseAllDocuments, stringify } from 'yaml'
 import { convertFormerConfig, isFormerConfig } from '../config/former-config.ts'
 import { type ObjectRef, printProblem } from '../config/problem.ts'
+import { YAML_OPTIONS, yamlErrorOf } from '../config/yaml-errors.ts'
+import { lineBreaksIn } from '../folder/file-parts.ts'
 import { namespaceFlag } from '../program/component-flags.ts'
 import { parseFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
@@ -68,10 +70,11 @@ function formerConfigsIn(text: string, ourNamespace: string): Found[] {
 }
 
 function valuesIn(text: string): unknown[] {
-  const documents = parseAllDocuments(text, { merge: true })
+  const documents = parseAllDocuments(text, YAML_OPTIONS)
   return ('empty' in documents ? [] : documents).map((document) => {
-    const [error] = document.errors
-    if (error) throw new Error(`no YAML: ${error.message}`)
-    return document.toJS() as unknown
+    const error = yamlErrorOf(document)
+    if (!error) return document.toJS() as unknown
+    const line = 1 + lineBreaksIn(text.slice(0, error.offset))
+    throw new Error(`no YAML: line ${line}: ${error.message}`)
   })
 }

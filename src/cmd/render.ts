@@ -1,10 +1,11 @@
 // `ferrule render`: prints the frr.conf that a node would get.
 
+import { confWithoutSecrets } from '../frr/raw/split.ts'
 import { askedNode, readWorld } from '../inspect/asked-world.ts'
 import { openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, OBJECTS_USAGE, objectsFlags, strictFlag } from '../inspect/objects-flags.ts'
 import { nodeFlags, planFlags, RUNNING_FLAGS_HELP } from '../program/component-flags.ts'
-import { onlyFlags } from '../program/flags.ts'
+import { booleanFlag, onlyFlags } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { withoutControls } from '../program/print.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
@@ -17,13 +18,16 @@ const flags = {
   filename: filenameFlag,
   nodeName,
   strict: strictFlag,
+  showSecrets: booleanFlag(
+    'Print everything as FRR gets it, with passwords. A password that you may not read is printed as <not-readable>.',
+  ),
   ...planFlags,
 }
 
 export const help: CommandHelp = {
   usage: `render ${OBJECTS_USAGE} --node NAME`,
   about: [
-    'Prints the FRR configuration that a node would get. The output contains passwords, because FRR needs them. A password that you may not read is printed as <not-readable>.',
+    'Prints the FRR configuration that a node would get. *** stands for each password, and in custom FRR configuration also for comments and for words that Ferrule does not know to be harmless.',
     'Services in a folder get the addresses that the controller would give. A running speaker may use other numbers for its route-maps. Standard error names each object that is left out.',
     RUNNING_FLAGS_HELP,
   ],
@@ -37,7 +41,8 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const read = await readWorld(reader, given)
   const { name, world, isIncomplete } = askedNode(read.world, given.nodeName)
   const { frr } = planSpeaker({ ...world, ...given, ...read.running, node: name, hostname: name })
-  const text = renderFrrConf(frr, numberClasses(frr))
+  const conf = renderFrrConf(frr, numberClasses(frr))
+  const text = given.showSecrets ? conf : confWithoutSecrets(conf)
   // A file gets every byte.
   process.stdout.write(process.stdout.isTTY ? withoutControls(text) : text)
   return given.strict && isIncomplete ? 1 : 0

@@ -5,6 +5,7 @@ import { didYouMean } from './nearest.ts'
 import type { ConfigObjects } from './objects.ts'
 import { parseObject } from './parse.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
+import { shownKey } from './quotes.ts'
 import { resolveConfig } from './resolve.ts'
 
 export interface FormerConfig {
@@ -172,7 +173,8 @@ class Conversion {
       const name = Object.hasOwn(names, key) ? names[key] : undefined
       if (name === undefined) {
         const guess = didYouMean(key, Object.keys(names))
-        this.#reject(at === '' ? key : `${at}.${key}`, `unknown field${guess}`)
+        const shown = shownKey(key, Object.keys(names))
+        this.#reject(at === '' ? shown : `${at}.${shown}`, `unknown field${guess}`)
       } else if (name !== '' && value !== null) renamed[name] = value
     }
     return renamed

@@ -2,6 +2,7 @@
 // sentence of its own, from one of Ferrule's rules, keeps it.
 import type * as z from 'zod'
 import { nearest } from './nearest.ts'
+import { firstWord } from './quotes.ts'
 
 const NAMES: Readonly<Record<string, string>> = {
   string: 'text',
@@ -20,10 +21,10 @@ export function issueSentence(issue: z.core.$ZodRawIssue): string | undefined {
   switch (issue.code) {
     case 'invalid_type':
       if (issue.input === undefined) return `is required: ${nameOf(issue.expected)}`
-      return `must be ${nameOf(issue.expected)}${butIs(issue)}`
+      return `must be ${nameOf(issue.expected)}, not ${show(issue.input)}`
     case 'invalid_value':
       if (issue.input === undefined) return `is required: one of ${issue.values.join(', ')}`
-      return `must be one of ${issue.values.join(', ')}${butIs(issue)}`
+      return `must be one of ${issue.values.join(', ')}, not ${show(issue.input)}`
     case 'too_small':
       return tooFar(issue.origin, `at least ${issue.minimum}`, issue.input)
     case 'too_big':
@@ -33,12 +34,19 @@ export function issueSentence(issue: z.core.$ZodRawIssue): string | undefined {
   }
 }
 
-/** Fields that may contain a password or other secrets. Their values never appear in a sentence. */
-const SECRETIVE = /^(password(Secret)?|data|stringData)$/
-
-function butIs({ path = [], input }: Pick<z.core.$ZodRawIssue, 'path' | 'input'>): string {
-  const isSecret = path.some((step) => SECRETIVE.test(String(step)))
-  return isSecret ? '' : `, not ${show(input)}`
+/** The sentence of an issue in a kind with passwords. A password may stand where a number, a list or an object belongs. */
+export function discreetSentence(issue: z.core.$ZodIssue): string {
+  const { code, message, input } = issue
+  if (code === 'custom') {
+    const values = typeof input === 'object' ? Object.values(input ?? {}) : [input]
+    return values
+      .filter((value) => typeof value === 'string')
+      .flatMap((text) => [text, JSON.stringify(text).slice(1, -1)])
+      .reduce((sentence, text) => sentence.replaceAll(text, firstWord), message)
+  }
+  const isNumber = code !== 'invalid_type' || ['number', 'int'].includes(issue.expected)
+  const isHarmless = typeof input === 'object' || (isNumber && !Number.isNaN(Number(input)))
+  return isHarmless ? message : message.replace(/, not .*/s, '')
 }
 
 function tooFar(origin: string, limit: string, input: unknown): string {

@@ -9,6 +9,7 @@ import type { BfdProfile, Peer } from './config.ts'
 import { didYouMean } from './nearest.ts'
 import { type Labelled, namesMatching, nodeSelectorsOf, refOfKind } from './objects.ts'
 import { type ObjectRef, type Problem, problemAt, type ResolvedDraft } from './problem.ts'
+import { firstWord, shownName } from './quotes.ts'
 
 export interface PeerDraft {
   readonly peer: Peer
@@ -127,7 +128,7 @@ function missing(
       name,
       others.map(({ metadata }) => metadata.name),
     ) || '; create it'
-  const message = `Secret "${name}" with the key "password" does not exist in namespace ${ref.namespace}${remedy}`
+  const message = `Secret "${shownName(name)}" with the key "password" does not exist in namespace ${ref.namespace}${remedy}`
   const problem = problemAt(ref, path, 'missing-secret', message)
   return kept(name, last, { ...problem, transient: true })
 }
@@ -152,7 +153,7 @@ function resolveBfd(
   const profile = profiles.get(name)
   if (profile) return { value: { profile }, problems: [] }
   const remedy = didYouMean(name, [...profiles.keys()]) || '; create it'
-  const message = `BFDProfile "${name}" does not exist in namespace ${namespace}${remedy}`
+  const message = `BFDProfile "${firstWord(name)}" does not exist in namespace ${namespace}${remedy}`
   const problem: Problem = {
     ...problemAt(ref, 'spec.bfdProfile', 'unknown-bfd-profile', message),
     transient: true,

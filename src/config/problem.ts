@@ -2,7 +2,8 @@
 // log and `ferrule check` all show the same sentence.
 import type * as z from 'zod'
 import type { Selector } from '../api/fields/selector.ts'
-import { fieldsAt, unknownField, withoutMiddle } from './issue.ts'
+import { discreetSentence, fieldsAt, unknownField, withoutMiddle } from './issue.ts'
+import { KINDS_WITH_PASSWORDS, shownKey } from './quotes.ts'
 
 export interface ObjectRef {
   readonly kind: string
@@ -95,18 +96,20 @@ export function schemaProblems(
   error: z.core.$ZodError,
   schema: z.core.$ZodType,
 ): Problem[] {
+  const isDiscreet = KINDS_WITH_PASSWORDS.has(ref.kind)
   let guesses = 0
   return error.issues.flatMap((issue): Problem[] => {
     if (issue.code === 'unrecognized_keys') {
-      return issue.keys.map((key) => ({
-        ...ref,
-        path: printPath([...issue.path, key]),
-        code: 'unknown-field',
-        message: unknownField(key, guesses++ < GUESSES_MAX ? fieldsAt(schema, issue.path) : []),
-      }))
+      return issue.keys.map((written) => {
+        const known = guesses++ < GUESSES_MAX ? fieldsAt(schema, issue.path) : []
+        const key = isDiscreet ? shownKey(written, known) : written
+        const path = printPath([...issue.path, key])
+        return { ...ref, path, code: 'unknown-field', message: unknownField(key, known) }
+      })
     }
     const code = issue.code === 'custom' ? String(issue.params?.code ?? 'invalid') : codeOf(issue)
-    return [{ ...ref, path: printPath(issue.path), code, message: withoutMiddle(issue.message) }]
+    const message = isDiscreet ? discreetSentence(issue) : issue.message
+    return [{ ...ref, path: printPath(issue.path), code, message: withoutMiddle(message) }]
   })
 }
 

@@ -5,6 +5,7 @@ import { isFormerConfig } from '../config/former-config.ts'
 import { nearest } from '../config/nearest.ts'
 import { isNearlyRead, isReadKind, refOf } from '../config/parse.ts'
 import { type ObjectRef, refKey, type Severity } from '../config/problem.ts'
+import { firstWord } from '../config/quotes.ts'
 import { asStored, FORMER_CONFIG } from './as-stored.ts'
 import { secretFrom } from './written-secret.ts'
 
@@ -73,10 +74,10 @@ export function objectsIn(value: unknown, defaultNamespace: string): Found {
   if (!isRelevant(apiVersion, kind, metadata)) return { entries: [], problems: [] }
   const { name, namespace } = (metadata ?? {}) as Record<string, unknown>
   if (name === undefined || name === null) return reject('no-name', `${kind} without a name`)
-  if (!isName(name)) return reject('invalid-name', `${kind}: ${JSON.stringify(name)} is no name`)
+  if (!isName(name)) return reject('invalid-name', `${kind}: ${quoted(name)} is no name`)
   const hasNamespace = namespace !== undefined && namespace !== null && namespace !== ''
   if (hasNamespace && !isName(namespace)) {
-    const message = `${kind} ${name}: ${JSON.stringify(namespace)} is no namespace`
+    const message = `${kind} ${name}: ${quoted(namespace)} is no namespace`
     return reject('invalid-name', message)
   }
   const object = value as RawObject
@@ -90,6 +91,11 @@ export function objectsIn(value: unknown, defaultNamespace: string): Found {
   const problems = remarks.map((remark) => warning('invalid-word', `${place}: ${remark}`))
   return { entries: [{ key: refKey(ref), ref, raw }], problems }
 }
+
+const quoted = (value: unknown): string =>
+  typeof value === 'object'
+    ? 'a list or an object'
+    : JSON.stringify(typeof value === 'string' ? firstWord(value) : value)
 
 const warning = (code: string, message: string): ObjectMistake => ({
   code,

@@ -2,6 +2,7 @@
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { isMap, isScalar, type Node, type Pair, parseAllDocuments, visit, type YAMLMap } from 'yaml'
+import { YAML_OPTIONS, yamlErrorOf } from '../config/yaml-errors.ts'
 import { replaceFile } from '../tasks/replace-file.ts'
 import { ReadTree } from './read-tree.ts'
 
@@ -90,8 +91,8 @@ function withoutPair(text: string, { items, flow }: YAMLMap, at: number): string
 /** False, for example, if an anchor shares the labels with another Node. */
 function isOnlyChange(text: string, edited: string, { node, label, isWanted }: LabelEdit): boolean {
   const valuesOf = (source: string, change: (value: NodeValue) => void): unknown =>
-    parseAllDocuments(source).map((document) => {
-      if (document.errors.length > 0) return source
+    parseAllDocuments(source, YAML_OPTIONS).map((document) => {
+      if (yamlErrorOf(document)) return source
       return JSON.parse(JSON.stringify(document.toJS() ?? null), (_, value) => {
         if (value?.kind === 'Node' && value.metadata?.name === node) change(value)
         return value

@@ -1,6 +1,7 @@
 // Pure. Parses the text of one YAML or JSON file into objects and problems. Documents that have not changed are
 // not parsed again, so a change in a file of 5,000 objects costs one document.
 import { type Document, isCollection, LineCounter, parseAllDocuments, visit } from 'yaml'
+import { YAML_OPTIONS, yamlErrorOf } from '../config/yaml-errors.ts'
 import { type FileObject, isFieldOfObjects, type ObjectMistake, objectsIn } from './file-objects.ts'
 import { DOCUMENT_MAX, lineBreaksIn, parseJson, partsOf } from './file-parts.ts'
 
@@ -111,16 +112,15 @@ function readDocument(text: string, defaultNamespace: string): YamlDocument {
   if (text.length > DOCUMENT_MAX) return broken(tooLong(text))
   const lineCounter = new LineCounter()
   // YAML 1.2, because YAML 1.1, which kubectl reads, turns `65000:10` into a number. The schemas reject words
-  // that differ between the two (`yes`, `on`). Merge keys are from 1.1, but users need them.
+  // that differ between the two (`yes`, `on`).
   const documents = parseAllDocuments(text.replaceAll(VERSION, '#'), {
+    ...YAML_OPTIONS,
     lineCounter,
-    merge: true,
-    prettyErrors: false,
   })
   const read: YamlDocument[] = ('empty' in documents ? [] : documents).map((document) => {
-    const [error] = document.errors
+    const error = yamlErrorOf(document)
     if (error) {
-      const { line, col } = lineCounter.linePos(error.pos[0])
+      const { line, col } = lineCounter.linePos(error.offset)
       const written = text.split('\n', line).at(-1) ?? ''
       if (/\{\{|\{%/.test(written)) return templateAt(line, text)
       const message = `${messageOf(error)}${hintFor(written)}`
@@ -222,7 +222,7 @@ function toValue(document: { toJS(): unknown }): unknown {
 }
 
 /** The parser is recursive, and reports an overflow of the stack like an error of the user. */
-const messageOf = ({ message }: Error): string =>
+const messageOf = ({ message }: Pick<Error, 'message'>): string =>
   message.startsWith('Maximum call stack') ? TOO_DEEP : message
 
 function definedAgain({ ref }: YamlObject, at: { line: number; first: number }): FileProblem {

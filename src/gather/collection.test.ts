@@ -74,7 +74,7 @@ test('limits the size of all files and their number', () => {
 test('removes a secret from files that were added before it was learned', () => {
   const files = collection()
   files.addText('a', 'it was open-sesame', '')
-  files.addText('b', ' neighbor r password open-sesame', '')
+  files.addText('b/frr.conf', ' neighbor r password open-sesame', '')
   assert.equal(textOf(files, 'a'), 'it was ***')
 })
 

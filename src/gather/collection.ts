@@ -3,6 +3,7 @@
 // contain, too.
 import { isStatus } from '../kube/client/api-error.ts'
 import { describe } from '../net/describe.ts'
+import { isFrrConfiguration } from './frr-part.ts'
 import type { Redactor } from './redactor.ts'
 
 export interface GatheredFile {
@@ -74,7 +75,13 @@ export class Collection {
   }
 
   addText(path: string, text: string, about: string, keep?: KeptPart): void {
-    this.add(path, this.redactor.text(text), about, keep)
+    const { redactor } = this
+    this.add(
+      path,
+      isFrrConfiguration(path) ? redactor.frrText(text) : redactor.text(text),
+      about,
+      keep,
+    )
   }
 
   miss(path: string, why: string): void {

@@ -22,9 +22,11 @@ const frrCommand = (command: string, about: string, ...daemons: string[]): FrrCo
   daemons,
 })
 
+const SHOW_CONFIGURATION = 'show running-config'
+
 export const FRR_COMMANDS: readonly FrrCommand[] = [
   frrCommand(
-    'show running-config',
+    SHOW_CONFIGURATION,
     'running configuration',
     'zebra',
     'mgmtd',
@@ -45,3 +47,7 @@ export const FRR_COMMANDS: readonly FrrCommand[] = [
 ]
 
 export const fileOfCommand = (command: string): string => `${command.replace(/[^\w-]+/g, '_')}.txt`
+
+/** Whether the gathered file has lines of FRR's configuration. */
+export const isFrrConfiguration = (path: string): boolean =>
+  ['frr.conf', fileOfCommand(SHOW_CONFIGURATION)].some((name) => path.endsWith(`/${name}`))

@@ -10,33 +10,6 @@ const PEER = { kind: 'BGPPeer', spec: { peerASN: 64512, password: SECRET } }
 
 /** Places of secrets in a text. */
 for (const [what, text, expected] of [
-  ['a line of FRR', ` neighbor 10.0.0.1 password ${SECRET}`, ' neighbor 10.0.0.1 password ***'],
-  ['a password with spaces', ' neighbor eth0 password two words ', ' neighbor eth0 password ***'],
-  [
-    'a removed line of FRR',
-    `no neighbor 10.0.0.1 password ${SECRET}`,
-    'no neighbor 10.0.0.1 password ***',
-  ],
-  [
-    'a password for the terminal of FRR',
-    'enable password letmein\npassword letmein',
-    'enable password ***\npassword ***',
-  ],
-  [
-    'an OSPF key',
-    ' ip ospf message-digest-key 1 md5 abcd',
-    ' ip ospf message-digest-key 1 md5 ***',
-  ],
-  ['a password of IS-IS', ' isis password clear abcd', ' isis password *** ***'],
-  ['a password of an IS-IS area', ' area-password md5 abcd', ' area-password *** ***'],
-  ['a key of RIP', ' ip rip authentication string abcd', ' ip rip authentication string ***'],
-  ['a key of NHRP', ' ip nhrp authentication abcd', ' ip nhrp authentication ***'],
-  [
-    'a key of OSPFv3',
-    ' ipv6 ospf6 authentication key-id 1 hash-algo hmac-sha-256 key abcd',
-    ' ipv6 ospf6 authentication key-id 1 hash-algo hmac-sha-256 key ***',
-  ],
-  ['a key chain', '  key-string abcdef', '  key-string ***'],
   ['YAML', 'password: letmein', 'password: ***'],
   ['JSON', '{"password":"let me in","a":1}', '{"password":***,"a":1}'],
   ['a log', '{"msg":"{\\"password\\":\\"let me in\\"}"}', '{"msg":"{\\"password\\":***}"}'],
@@ -56,9 +29,16 @@ for (const [what, text, expected] of [
   test(`text: ${what}`, () => assert.equal(new Redactor().text(text), expected))
 }
 
+test('removes a line with an unknown word from a log, and leaves the words of that line alone', () => {
+  const redactor = new Redactor()
+  redactor.frrText('! a router\n neighbor 10.0.0.1  pasword hush\nip route 10.0.0.0/8 eth0')
+  const log = 'eth0 is up, a router said: neighbor 10.0.0.1 pasword hush'
+  assert.equal(redactor.withoutKnown(log), 'eth0 is up, a router said: ***')
+})
+
 test('learns a password from a line of FRR', () => {
   const redactor = new Redactor()
-  redactor.text(` neighbor 10.0.0.1 password ${SECRET}`)
+  redactor.frrText(` neighbor 10.0.0.1 password ${SECRET}`)
   assert.equal(redactor.withoutKnown(`said ${SECRET} and ${BASE64}`), 'said *** and ***')
 })
 
@@ -137,7 +117,10 @@ test('ignores secrets that are too short', () => {
 test('redacts fields and texts of a plan', () => {
   const plan = { frr: { extras: ` neighbor a password ${SECRET}\nexit` }, password: SECRET }
   const redacted = JSON.parse(new Redactor().json(JSON.stringify(plan)))
-  assert.deepEqual(redacted, { frr: { extras: ' neighbor a password ***\nexit' }, password: '***' })
+  assert.deepEqual(redacted, {
+    frr: { extras: ' neighbor *** password ***\nexit' },
+    password: '***',
+  })
 })
 
 test('stops in a very deep object', () => {

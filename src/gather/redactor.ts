@@ -1,8 +1,10 @@
 // Pure. Removes secrets from gathered texts in two ways. It recognises the place: a field, a line of FRR, a
 // PEM key. And it remembers each secret that it found, to remove the same text from all other files.
 import { LAST_APPLIED } from '../api/annotations.ts'
-
-const MASK = '***'
+import { MASK } from '../api/fields/secret.ts'
+import { KINDS_WITH_PASSWORDS, shownName } from '../config/quotes.ts'
+import { secretOf } from '../config/raw-text/masks.ts'
+import { confWithoutSecrets } from '../frr/raw/split.ts'
 
 /** Keys of Secrets whose values are not secret. They stay readable in other files. */
 const HARMLESS_KEYS: ReadonlySet<string> = new Set([
@@ -25,14 +27,13 @@ const KNOWN_CHARACTERS_MAX = 4096
 const KNOWN_MAX = 2_000
 const DEPTH_MAX = 100
 
-/**
- * The beginning of a line of FRR's configuration. Everything after it is the secret, blanks included. For lines
- * without leading blanks: otherwise a line of many blanks would take quadratic time.
- */
-const FRR_LINE =
-  /^(?:no )?(?:neighbor \S+ password|(?:enable )?password|key-string|(?:isis |area-|domain-)password(?: clear| md5)?|ip rip authentication string|ip nhrp authentication|.*message-digest-key \d+ md5|.*authentication-key|.*hash-algo \S+ key)(?=[ \t]+\S)/i
-/** Every such line has one of these words. */
-const FRR_WORD = /password|key|authentication/i
+/** Fields with FRR's configuration. */
+const FRR_KEY = /^(?:extras|rawConfig|runningConfig|frr\.conf)$/
+/** Any other ConfigMap may be a misspelt `bgpextras`. */
+const HARMLESS_CONFIG_MAP = /(?:excludel2|frr-startup|-ca\.crt)$/
+/** Other annotations have notes, or repeat the object with the misspelt fields that the API server has dropped. */
+const HARMLESS_ANNOTATION = /^(?:ferrule\.dev|(?:meta\.)?helm\.sh)\//
+
 const PATTERNS: readonly (readonly [RegExp, string])[] = [
   [
     /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g,
@@ -105,18 +106,15 @@ export class Redactor {
     return kept.join('') + text.slice(from)
   }
 
-  /** For configuration, logs and output of programs. */
+  /** For logs and output of programs. */
   text(text: string): string {
-    const lines = FRR_WORD.test(text) ? text.split('\n').map((line) => this.#line(line)) : [text]
-    return PATTERNS.reduce((all, [pattern, mask]) => all.replace(pattern, mask), lines.join('\n'))
+    return PATTERNS.reduce((all, [pattern, mask]) => all.replace(pattern, mask), text)
   }
 
-  #line(line: string): string {
-    const words = line.trimStart()
-    const [before] = FRR_LINE.exec(words) ?? []
-    if (before === undefined) return line
-    this.learn(words.slice(before.length).trimStart())
-    return `${line.slice(0, line.length - words.length)}${before} ${MASK}`
+  /** For FRR's configuration. */
+  frrText(text: string): string {
+    for (const line of text.split('\n')) this.learn(secretOf(line) ?? '')
+    return confWithoutSecrets(text)
   }
 
   /** For JSON, such as a plan. Text that is no JSON is treated as text. */
@@ -131,7 +129,7 @@ export class Redactor {
     if (typeof value === 'string') return this.#string(value)
     if (Array.isArray(value)) return value.map((item) => this.value(item, depth + 1))
     if (typeof value !== 'object' || value === null) return value
-    const fields = value as Readonly<Record<string, unknown>>
+    const fields = withoutFreeTexts(value as Fields)
     const isSecret = fields.kind === 'Secret'
     const isVariable = isSecretVariable(fields)
     const kept = Object.entries(fields).flatMap(([key, entry]): [string, unknown][] => {
@@ -141,6 +139,9 @@ export class Redactor {
       }
       const isHidden = SECRET_KEY.test(key) || (isVariable && key === 'value')
       if (isHidden && typeof entry === 'string') return [[key, this.#masked(entry)]]
+      if (FRR_KEY.test(key) && typeof entry === 'string') return [[key, this.frrText(entry)]]
+      if (key === 'passwordSecret')
+        return [[key, this.value(mapTexts(entry, shownName), depth + 1)]]
       // This annotation repeats the whole object as JSON. If it cannot be parsed, it may hide a secret.
       if (key === LAST_APPLIED && parseJson(entry) === undefined) return [[key, MASK]]
       return [[key, this.value(entry, depth + 1)]]
@@ -172,7 +173,30 @@ export class Redactor {
   }
 }
 
-const isSecretVariable = ({ name, value }: Readonly<Record<string, unknown>>): boolean =>
+type Fields = Readonly<Record<string, unknown>>
+
+/** Changes the texts among the values of a map. */
+function mapTexts(map: unknown, change: (text: string, key: string) => string): unknown {
+  if (typeof map !== 'object' || map === null) return map
+  const entries = Object.entries(map)
+  return Object.fromEntries(
+    entries.map(([key, value]) => [key, typeof value === 'string' ? change(value, key) : value]),
+  )
+}
+
+/** Hides the places in which an object of a kind with passwords may have any text. */
+function withoutFreeTexts(object: Fields): Fields {
+  const { kind, metadata, data } = object as Fields & { readonly metadata?: Fields }
+  if (!KINDS_WITH_PASSWORDS.has(String(kind)) || !metadata) return object
+  const annotations = mapTexts(metadata.annotations, (text, key) =>
+    HARMLESS_ANNOTATION.test(key) ? text : MASK,
+  )
+  const shown = { ...object, metadata: { ...metadata, annotations } }
+  if (kind !== 'ConfigMap' || HARMLESS_CONFIG_MAP.test(String(metadata.name))) return shown
+  return { ...shown, data: mapTexts(data, (text, key) => (FRR_KEY.test(key) ? text : MASK)) }
+}
+
+const isSecretVariable = ({ name, value }: Fields): boolean =>
   typeof name === 'string' &&
   typeof value === 'string' &&
   SECRET_VARIABLE.test(name) &&

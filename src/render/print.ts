@@ -1,5 +1,6 @@
-// Pure. Prints plans as JSON, for `plan.json` and `--json`, and removes secrets from FRR's configuration. Prints numbers
-// beyond 2^53 exactly.
+// Pure. Prints plans as JSON, for `plan.json` and `--json`, without the secrets of raw text. Prints numbers beyond 2^53
+// exactly.
+import { withoutSecrets } from '../config/raw-text/masks.ts'
 
 export function printPlan(plan: unknown, indent = 2): string {
   return JSON.stringify(plan, replace, indent)
@@ -25,10 +26,3 @@ function isTextual(value: unknown): value is { text: string } {
   if (typeof value !== 'object' || value === null || !('text' in value)) return false
   return 'bits' in value || 'requirements' in value || 'order' in value || 'prefixes' in value
 }
-
-/** A password or key follows these words in FRR's configuration. `passw` is the shortest abbreviation. */
-const SECRET_AFTER =
-  /^(.*?(?:^|\s)(?:\S*password|passw(?:or?)?|authentication-key|key-string|md5))[ \t].*$/gim
-
-/** For every text of FRR's configuration outside of `frr.conf`, because FRR stores passwords in clear text. */
-export const withoutSecrets = (text: string): string => text.replace(SECRET_AFTER, '$1 ***')

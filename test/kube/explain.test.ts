@@ -247,16 +247,17 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
     assert.doesNotMatch(more, /Objects that do not count/)
   })
 
-  test('render shows a password only to users who may read it, and the other commands never show it', async () => {
+  test('render shows a password only to users who ask and may read it, and the other commands never show it', async () => {
     const password = /^ *neighbor 10\.0\.0\.1 password (\S+)$/m
-    const admin = await ferrule(['render', '--node', 'n1'])
+    const admin = await ferrule(['render', '--node', 'n1', '--show-secrets'])
     assert.equal(password.exec(admin.stdout)?.[1], PASSWORD)
-    const engineer = await ferrule(['render', '--node', 'n1'], ENGINEER)
+    const engineer = await ferrule(['render', '--node', 'n1', '--show-secrets'], ENGINEER)
     assert.equal(password.exec(engineer.stdout)?.[1], '<not-readable>')
     assert.match(engineer.stderr, /^not read: secrets: the passwords/m)
     for (const args of [
       ['explain', 'shop/web', '--json'],
       ['plan', '--node', 'n1', '--json'],
+      ['render', '--node', 'n1'],
     ]) {
       const { stdout, stderr } = await ferrule(args)
       assert.doesNotMatch(stdout + stderr, new RegExp(`${PASSWORD}|${btoa(PASSWORD)}`))

@@ -159,7 +159,7 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
     const own = `cluster/namespaces/${NAMESPACE}`
     for (const [path, what] of [
       [`${own}/bgppeers.yaml`, /password: "\*\*\*"/],
-      [`${own}/bgppeers.yaml`, /last-applied-configuration: .*"password":"\*\*\*"/],
+      [`${own}/bgppeers.yaml`, /last-applied-configuration: "\*\*\*"/],
       [`${own}/secrets.yaml`, /data:\n {2}password: "\*\*\*"\n {2}username: "\*\*\*"/],
       [`${own}/configmaps.yaml`, /neighbor 10\.0\.0\.1 password \*\*\*/],
       [`${own}/configmaps.yaml`, /neighbor 10\.0\.0\.1 timers 3 9/],

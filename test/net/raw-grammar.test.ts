@@ -42,9 +42,9 @@ for (const version of await frrVersions()) {
 
     test('shows no password, and runs no command after an exit too many', async () => {
       const found = await checkSyntax('nei a pasw hush\nexit\nshow version\n', options)
-      assert.equal(found[0]?.text, 'Unknown command: nei a pasw ***')
-      assert.deepEqual(await checkSyntax('last', options), [
-        { line: 1, text: 'Unknown command: last' },
+      assert.equal(found[0]?.text, 'Unknown command: ***')
+      assert.deepEqual(await checkSyntax('router', options), [
+        { line: 1, text: 'Command incomplete: router' },
       ])
       assert.match(found.at(-1)!.text, /"show" is a command/)
     })

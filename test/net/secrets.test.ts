@@ -157,13 +157,14 @@ async function served(node: WholeNode): Promise<[string, string][]> {
   )
 }
 
-/** The output of commands that people run. `render` is left out, because it prints frr.conf on purpose. */
+/** The output of commands that people run. */
 async function printed({ objectsDir }: WholeNode): Promise<[string, string][]> {
   const where = ['--objects', objectsDir]
   const commands = [
     ['check', ...where],
     ['plan', ...where, '--node', 'n1'],
     ['explain', ...where, '--node', 'n1'],
+    ['render', ...where, '--node', 'n1'],
   ]
   return await Promise.all(
     commands.map(async (args): Promise<[string, string]> => {

@@ -152,7 +152,7 @@ for (const [name, bad, context, line] of [
     'a session line',
     CONFIG.replace(' !\n', `${SECRET} !\n`),
     ['router bgp 64512'],
-    'neighbor 10.0.0.3 password ***',
+    'neighbor 10.0.0.3 password hush',
   ],
   [
     'a network',

@@ -9,7 +9,6 @@ import { findUnsendable, type Vtys } from '../daemons/send.ts'
 import { withoutCommonRoutes } from '../diff/common-routes.ts'
 import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
 import { changesSessions, withoutStarts, withRouteMapDelay } from '../raw/own-lines.ts'
 import { RawKeeper, type RawKeeperOptions } from '../raw/raw-text.ts'
 import type { RawRejection } from '../raw/screen.ts'
@@ -536,7 +535,7 @@ const rawRejection = (
   kind: 'rejected',
   daemon: 'bgpd',
   context,
-  line: withoutPassword(line),
+  line,
   text,
   restored,
   rawAt: at,

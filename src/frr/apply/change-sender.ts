@@ -12,7 +12,6 @@ import {
 import { type ConfigDifference, diffTrees } from '../diff/diff.ts'
 import { withModesInUse } from '../diff/graceful-restart.ts'
 import { endedSessions, planRenewal, type SessionsAroundEdit } from '../diff/renewal.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
 import type { BgpSession } from '../sessions/sessions.ts'
 import type { Daemon } from '../syntax/grammar.ts'
 import { type ConfigTree, commonTree, equalTrees } from '../syntax/tree.ts'
@@ -22,9 +21,9 @@ export interface RejectedLine {
   readonly kind: 'rejected'
   readonly daemon: Daemon
   readonly context: readonly string[]
-  /** The rejected line, without its password. */
+  /** As it was sent, to find its origin. It may have a password, so show it only with `sentenceOf`. */
   readonly line: string
-  /** FRR's own text. */
+  /** FRR's own text, without the secrets of the line. */
   readonly text: string
   /** True when FRR runs its earlier configuration again. */
   readonly restored: boolean
@@ -78,7 +77,7 @@ export class ChangeSender {
       kind: 'rejected',
       daemon,
       context: step.line === '' ? step.path.slice(0, -1) : step.path,
-      line: withoutPassword(step.line || step.path.at(-1)!),
+      line: step.line || step.path.at(-1)!,
       text: reasonOf(failure),
       restored,
       ...(difference.resets.length > 0 ? { isCostly: true } : {}),

@@ -51,11 +51,13 @@ test('a daemon that does not answer has no drift', () => {
 
 test('the measured effect of raw text is no drift, and other changes are', () => {
   const { own } = splitConf(EXTRAS)
-  const line = { path: [/^router bgp .*/m.exec(own)![0]], line: 'neighbor x y' }
-  const effects = [{ key: 'neigh x y', added: [factOf('bgpd', line)], removed: [], needs: [] }]
+  const line = { path: [/^router bgp .*/m.exec(own)![0]], line: 'neighbor x passive' }
+  const effects = [
+    { key: 'neigh x passive', added: [factOf('bgpd', line)], removed: [], needs: [] },
+  ]
   const running = own + printLines([line])
   assert.deepEqual(driftOf(EXTRAS, runs(running), effects), [])
-  assert.match(driftOf(EXTRAS, runs(own), effects)[0]!.missing.join(), /neighbor x y/)
+  assert.match(driftOf(EXTRAS, runs(own), effects)[0]!.missing.join(), /neighbor x passive/)
   const without = running.replace(' neighbor 10.2.2.254 timers connect 5\n', '')
   assert.match(driftOf(EXTRAS, runs(without), effects)[0]!.missing.join(), /timers connect 5/)
 })

@@ -6,7 +6,7 @@ import {
   isFallback,
   type SessionTimers,
 } from '../../api/specs/bgp-peer-rules.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
+import { withoutSecrets } from '../../config/raw-text/masks.ts'
 import { type LineEffect, overlayOf } from '../raw/effects.ts'
 import { splitConf } from '../raw/split.ts'
 import type { SessionPlace } from '../sessions/sessions.ts'
@@ -42,10 +42,9 @@ export function driftOf(
 }
 
 const linesOf = (tree: ConfigTree): string[] =>
-  renderTree(tree)
+  withoutSecrets(renderTree(tree))
     .split('\n')
     .filter((line) => line !== '')
-    .map(withoutPassword)
 
 /** `ferrule status` lists these when the speaker does not answer. */
 export interface ConfSession extends SessionPlace {

@@ -1,8 +1,9 @@
 // Pure. Another program may write FRR's configuration again and again, such as an old frr-reload. Ferrule corrects that at once for
 // the first times, and then after growing pauses: some lines reset sessions each time that they change.
+
+import { placeWithoutSecrets } from '../../config/raw-text/masks.ts'
 import { backoffMs } from '../../tasks/backoff.ts'
 import { inSlotsOf, linesIn, type PrintedForm, treeOfLine } from '../diff/printed-forms.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigTree, equalTrees, parseTree, subtractTree } from '../syntax/tree.ts'
 
@@ -59,4 +60,4 @@ export class OtherWriter {
 const canWait = ({ path, line }: PlacedLine): boolean =>
   line !== '' && !path.some((opener) => /^(route-map|address-family) /.test(opener))
 
-const textOf = ({ path, line }: PlacedLine): string => [...path, withoutPassword(line)].join(' / ')
+const textOf = ({ path, line }: PlacedLine): string => placeWithoutSecrets(path, line)

@@ -1,6 +1,7 @@
 // Compares what FRR runs with what it accepted, and brings both together. Separate from apply.ts, which plans and
 // sends changes: here nobody rejected anything, but another writer came in between, or FRR prints a line otherwise.
 
+import { placeWithoutSecrets } from '../../config/raw-text/masks.ts'
 import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
 import {
   asSent,
@@ -10,7 +11,6 @@ import {
   printedFor,
   treeOfLine,
 } from '../diff/printed-forms.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
 import {
   type ConfigTree,
@@ -110,5 +110,4 @@ const measurable = (tree: ConfigTree): PlacedLine[] =>
     .filter((line) => !hasKnownForm(line))
     .slice(0, MEASURED_MAX)
 
-const describeStep = ({ path, line }: PlacedLine): string =>
-  [...path, withoutPassword(line)].join(' / ')
+const describeStep = ({ path, line }: PlacedLine): string => placeWithoutSecrets(path, line)

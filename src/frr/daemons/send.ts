@@ -1,10 +1,15 @@
 // Sends configuration lines to the daemons, each line in its context, and stops at the first line that FRR
 // rejects. Separate from apply.ts: walking FRR's nodes safely is one question, what to do about a rejection
 // another.
+
+import {
+  answerWithoutSecrets,
+  placeWithoutSecrets,
+  withoutSecrets,
+} from '../../config/raw-text/masks.ts'
 import type { ConfigStep } from '../diff/change.ts'
 import type { StepGroup } from '../diff/diff.ts'
 import { ROUTE_MAP_DELAY } from '../diff/map-removal.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigContext, type ConfigTree, ownedBy } from '../syntax/tree.ts'
@@ -39,7 +44,8 @@ export async function sendGroups(vtys: Vtys, groups: readonly StepGroup[]): Prom
       const step = steps[at]!
       if (isAccepted(reply, step.line)) done.push(step)
       else failure ??= { daemon, step, reply }
-      if (reply.text !== '') remarks.push(`${withoutPassword(step.line)}: ${reply.text.trim()}`)
+      if (reply.text !== '')
+        remarks.push(`${withoutSecrets(step.line)}: ${reasonOf({ step, reply })}`)
     }
     if (failure) break
   }
@@ -60,15 +66,12 @@ export async function sendAnyway(vtys: Vtys, lines: readonly PlacedLine[]): Prom
 /** The rejected line with its context and FRR's reason, for logs and errors. */
 export const describeFailure = (failure: SendFailure): string => {
   const { daemon, step } = failure
-  return `${daemon}: ${[...step.path, withoutPassword(step.line)].join(' > ')}: ${reasonOf(failure)}`
+  return `${daemon}: ${placeWithoutSecrets(step.path, step.line)}: ${reasonOf(failure)}`
 }
 
-/** FRR's own text. It may repeat the rejected line, so the password is removed from it. */
+/** FRR's own text, without the secrets of the line. */
 export const reasonOf = ({ step, reply }: Omit<SendFailure, 'daemon'>): string =>
-  (step.line === ''
-    ? reply.text
-    : reply.text.replaceAll(step.line, withoutPassword(step.line))
-  ).trim()
+  answerWithoutSecrets(reply.text, step.line || (step.path.at(-1) ?? '')).trim()
 
 /**
  * FRR 8.4 answers 13 when a line changes nothing: `no network` of an absent network, and graceful restart
@@ -151,7 +154,6 @@ async function sendAtOnce(
 export interface UnsendableLine {
   readonly daemon: Daemon
   readonly context: readonly string[]
-  /** Without its password. */
   readonly line: string
   readonly text: string
 }
@@ -162,7 +164,7 @@ export function findUnsendable(tree: ConfigTree): UnsendableLine | undefined {
     const found = unsendableIn(ownedBy(daemon, tree), [])
     if (!found) continue
     const { path, line } = found
-    return { daemon, context: path, line: withoutPassword(line), text: whyUnkeepable(line)! }
+    return { daemon, context: path, line, text: whyUnkeepable(line)! }
   }
   return undefined
 }

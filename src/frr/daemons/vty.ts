@@ -1,6 +1,7 @@
 // One connection to a daemon's VTY socket: sends commands and receives their replies in order. Separate
 // from daemon-links.ts and send.ts, because it knows the framing only, not what a command means.
 import { createConnection, type Socket } from 'node:net'
+import { withoutSecrets } from '../../config/raw-text/masks.ts'
 
 /** FRR's status byte. A warning means that FRR did not do what the command says. */
 export const VTY_STATUS = { success: 0, warning: 1, unknown: 2, rejected: 13 } as const
@@ -225,7 +226,8 @@ export function whyUnsendable(line: string): string | undefined {
 
 function assertSendable(line: string): void {
   const why = whyUnsendable(line)
-  if (why !== undefined) throw new Error(`cannot send "${line.slice(0, 60)}": ${why}`)
+  if (why !== undefined)
+    throw new Error(`cannot send "${withoutSecrets(line).slice(0, 60)}": ${why}`)
 }
 
 /** No daemon listens on the socket. After any other failure, the daemon may only be slow. */

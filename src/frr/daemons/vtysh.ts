@@ -7,7 +7,7 @@ import { createServer, type Server } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { whyNoConfiguration } from '../../config/raw-text/commands.ts'
-import { withoutSecrets } from '../../render/print.ts'
+import { answerWithoutSecrets } from '../../config/raw-text/masks.ts'
 
 export interface VtyshOptions {
   readonly runDir: string
@@ -40,11 +40,14 @@ export async function checkSyntax(text: string, options: VtyshOptions): Promise<
   await using scratch = await writeScratch(checked, options.root)
   const dirs = ['--vty_socket', runDir, ...(configDir ? ['--config_dir', configDir] : [])]
   const result = await runVtysh([...dirs, '-C', '-f', scratch.file], options)
+  const lines = checked.split('\n')
   const problems = `${result.stdout}\n${result.stderr}`.split('\n').flatMap((printed) => {
     const [, line, message] = PROBLEM.exec(printed) ?? []
-    return line === undefined ? [] : [{ line: Number(line), text: plain(message!) }]
+    if (line === undefined) return []
+    const written = plain(lines[Number(line) - 1] ?? '')
+    return [{ line: Number(line), text: answerWithoutSecrets(plain(message!), written) }]
   })
-  if (problems.length === 0 && result.failed) throw failureOf(result)
+  if (problems.length === 0 && result.failed) throw failureOf(result, text)
   return [...rejected, ...problems].sort((a, b) => a.line - b.line)
 }
 
@@ -79,7 +82,7 @@ export async function checkDaemons(
   const alone = help.includes('--no-fork') ? ['--no-fork'] : []
   const args = [...alone, '--vty_socket', dir, '--config_dir', dir, '-f', file]
   const result = await runVtysh(args, options)
-  if (result.failed) throw failureOf(result)
+  if (result.failed) throw failureOf(result, text)
   return text.split('\n').flatMap((written, at) => {
     const takes = (daemon: string) => received.get(daemon)!.has(written.trim())
     const other = OWN_DAEMONS.some(takes) ? undefined : OTHER_DAEMONS.find(takes)
@@ -111,10 +114,14 @@ const standIn = (lines: Set<string>): Server =>
     })
   })
 
-const failureOf = ({ timedOut, isCanceled, stderr, code }: Awaited<ReturnType<typeof runVtysh>>) =>
-  new Error(
-    timedOut || isCanceled ? 'vtysh took too long' : `vtysh failed: ${code ?? plain(stderr)}`,
-  )
+function failureOf(result: Awaited<ReturnType<typeof runVtysh>>, text: string): Error {
+  if (result.timedOut || result.isCanceled) return new Error('vtysh took too long')
+  const said = text
+    .split('\n')
+    .map(plain)
+    .reduce(answerWithoutSecrets, plain(result.stderr ?? ''))
+  return new Error(`vtysh failed: ${result.code ?? said}`)
+}
 
 async function runVtysh(
   args: readonly string[],
@@ -133,15 +140,12 @@ async function runVtysh(
   })
 }
 
-/** `% Unknown command[59]:  set foo` → `Unknown command: set foo`. The word `password` may be abbreviated or misspelled. */
+/** `% Unknown command[59]:  set foo` → `Unknown command: set foo`. */
 const plain = (text: string): string =>
-  withoutSecrets(
-    text
-      .replace(/^% /, '')
-      .replace(/\[\d+\]/, '')
-      .replace(/\s+/g, ' ')
-      .trim(),
-  ).replace(/( (?:pa?|pa?[sw]\S*)) .*/i, '$1 ***')
+  text
+    .replace(/^% ([A-Za-z ]+)(?:\[\d+\])?/, '$1')
+    .replace(/\s+/g, ' ')
+    .trim()
 
 /** Leaves out, and rejects, the lines that vtysh would run. The numbers of the other lines stay. */
 function withoutCommands(text: string): { checked: string; rejected: SyntaxProblem[] } {

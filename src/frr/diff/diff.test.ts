@@ -3,12 +3,12 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { config } from '../../../test/support/frr/arbitrary-config.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
+import { withoutSecrets } from '../../config/raw-text/masks.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigTree, equalTrees, parseTree } from '../syntax/tree.ts'
 import type { ConfigStep } from './change.ts'
 import { type ConfigDifference, diffTrees } from './diff.ts'
 import type { SessionReset } from './resets.ts'
-import { withoutPassword } from './router-diff.ts'
 
 const WITH_VRF = { vrfs: ['red'], asns: [64512, 64999] }
 const pair = fc.tuple(config(WITH_VRF), config(WITH_VRF))
@@ -284,7 +284,7 @@ test('a new neighbor gets its AS, its maps and its families before its session s
 
 function ends(reset: SessionReset, { path, line }: ConfigStep): boolean {
   const vrf = / vrf (\S+)/.exec(path[0] ?? '')?.[1]
-  const text = path.length > 1 ? `${path[1]}: ${line}` : withoutPassword(line)
+  const text = path.length > 1 ? `${path[1]}: ${line}` : withoutSecrets(line)
   return reset.vrf === vrf && reset.line === text
 }
 

@@ -1,6 +1,6 @@
 // Pure. Plans the changes of one `router bgp`, sorted into the phases of diff.ts. Separate from diff.ts,
 // because the right phase depends on the neighbor: new, staying, leaving, or about to lose its session.
-import { withoutSecrets } from '../../render/print.ts'
+import { withoutSecrets } from '../../config/raw-text/masks.ts'
 import type { ConfigContext } from '../syntax/tree.ts'
 import { type ConfigStep, changedLines, createStep, type LineChange, stepFor } from './change.ts'
 import {
@@ -204,11 +204,8 @@ export function resetOf(
   why: string,
 ): SessionReset {
   const vrf = vrfOf(router)
-  return { neighbor, ...(vrf === undefined ? {} : { vrf }), line: withoutPassword(line), why }
+  return { neighbor, ...(vrf === undefined ? {} : { vrf }), line: withoutSecrets(line), why }
 }
-
-/** A line for logs, events and status: its password is replaced by `***`. */
-export const withoutPassword: (line: string) => string = withoutSecrets
 
 interface FamilySides {
   readonly running: ConfigContext | undefined

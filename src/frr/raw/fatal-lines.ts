@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Logger } from 'pino'
 import * as z from 'zod'
+import { placeWithoutSecrets } from '../../config/raw-text/masks.ts'
 import { replaceFile } from '../../tasks/replace-file.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
 import type { RawLine } from './split.ts'
 
@@ -44,7 +44,7 @@ export class FatalLines {
   async add({ path, line }: PlacedLine, version = ''): Promise<void> {
     const lines = [{ path: [...path], line }]
     this.#changes = [...this.#changes, { version, lines }].slice(-CHANGES_MAX)
-    const fields = { op: 'frr', lines: [[...path, withoutPassword(line)].join(' / ')] }
+    const fields = { op: 'frr', lines: [placeWithoutSecrets(path, line)] }
     this.#log.error(
       fields,
       'FRR stopped answering when it got this line, and does not get it again',

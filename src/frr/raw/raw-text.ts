@@ -2,9 +2,9 @@
 // so it gives FRR the new lines, measures their effects, and then undoes the effects of the lines that have gone.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
+import { placeWithoutSecrets } from '../../config/raw-text/masks.ts'
 import { ROUTE_MAP_DELAY } from '../diff/map-removal.ts'
 import { linesIn } from '../diff/printed-forms.ts'
-import { withoutPassword } from '../diff/router-diff.ts'
 import {
   type ConfigTree,
   NO_OVERLAY,
@@ -241,7 +241,9 @@ export class RawKeeper {
     const { isChanged, left } = await sweep(shell, own, { stale, kept })
     this.#set({ ...this.#inForce, effects: withLeftOver(kept, left) })
     if (left.length > 0 && !isChanged) {
-      const lines = left.map((fact) => withoutPassword(fact.replaceAll('\n', ' / ')))
+      const lines = left
+        .map(parseFact)
+        .map(({ daemon, path, line }) => `${daemon} / ${placeWithoutSecrets(path, line)}`)
       const sentence =
         'FRR does not remove these lines of an earlier custom FRR configuration; they go at its next start, unless another line needs them'
       this.#options.log.warn({ op: 'frr', lines }, sentence)

@@ -50,9 +50,9 @@ async function askVtysh(
   return problem && { ...lines[problem.line - 1]!, text: problem.text }
 }
 
-/** FRR 10 rejects the password of an undeclared neighbor, and writes the line to its log. */
+/** FRR 10 rejects a setting of an undeclared neighbor, and writes the line to its log: also a password or a description, however short their keywords are. */
 export function whyStray(line: string, printed: () => readonly Fact[]): string | undefined {
-  const name = /^ne\S* (\S+) passw/.exec(line)?.[1]
+  const name = /^(?:no )?ne\S* (\S+) (?:passw|(?:pa|des)\S* )/.exec(line)?.[1]
   if (name === undefined) return undefined
   const declared = `\nneighbor ${parseAddress(name)?.text ?? name} `
   if (printed().some((fact) => fact.includes(declared))) return undefined

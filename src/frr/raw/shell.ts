@@ -1,5 +1,6 @@
 // Gives lines to FRR's daemons as vtysh does with a file, but without a grammar. A line goes to the daemons of the innermost
 // context, and then to those around it, until one knows it. The daemon's list of commands then tells in which context it stands.
+import { answerWithoutSecrets } from '../../config/raw-text/masks.ts'
 import { socketOf } from '../daemons/daemons.ts'
 import { isSyntaxError, VTY_STATUS, Vty, type VtyReply } from '../daemons/vty.ts'
 import { isStartupLine, LOGGING_DAEMONS, type LoggingDaemon } from '../syntax/log-lines.ts'
@@ -95,7 +96,7 @@ export class Shell implements Printed, AsyncDisposable {
         const reply = await this.#vtys.get(daemon)!.request(line)
         if (!isSyntaxError(reply)) replies.set(daemon, reply)
         else if (reply.status !== VTY_STATUS.unknown) {
-          syntaxError = reply.text
+          syntaxError = answerWithoutSecrets(reply.text, line)
           this.#at.set(daemon, LOST)
         }
       }

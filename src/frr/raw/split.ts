@@ -1,5 +1,6 @@
 // Pure. Separates Ferrule's own part of frr.conf from the raw texts of users: ConfigMap bgpextras, and `rawConfig` of
 // FRRConfigurations. The template writes them last, each behind a comment.
+import { withoutSecrets } from '../../config/raw-text/masks.ts'
 
 export const EXTRAS_MARK = '! From the ConfigMap bgpextras:'
 const PART_MARK = '! From FRRConfiguration '
@@ -14,6 +15,22 @@ export function splitConf(conf: string): ConfParts {
   const marks = [EXTRAS_MARK, PART_MARK].map((mark) => conf.indexOf(`\n${mark}`) + 1 || conf.length)
   const at = Math.min(...marks)
   return { own: conf.slice(0, at), raw: conf.slice(at) }
+}
+
+const OWN_HEADER = '! FRR configuration of node '
+/** In Ferrule's own part, the templates write these texts, from the names of objects. */
+const OWN_TEXT = /^ *(?:!|neighbor \S+ description \S+$)/
+
+/** For a whole frr.conf, which another program may have written. */
+export function confWithoutSecrets(conf: string): string {
+  const ownLines = conf.startsWith(OWN_HEADER) ? splitConf(conf).own.split('\n').length - 1 : 0
+  const masked = withoutSecrets(conf).split('\n')
+  const isOwnText = (line: string, at: number): boolean =>
+    at < ownLines ? OWN_TEXT.test(line) : line === EXTRAS_MARK || line.startsWith(PART_MARK)
+  return conf
+    .split('\n')
+    .map((line, at) => (isOwnText(line, at) ? line : masked[at]))
+    .join('\n')
 }
 
 /** The text of ConfigMap bgpextras in this frr.conf. */

@@ -2,7 +2,8 @@
 // kubectl, it accepts mistakes in the entries that this context does not use.
 import { existsSync, readFileSync } from 'node:fs'
 import { delimiter, dirname, resolve } from 'node:path'
-import { parseDocument } from 'yaml'
+import { LineCounter, parseDocument } from 'yaml'
+import { YAML_OPTIONS, yamlErrorOf } from '../../config/yaml-errors.ts'
 import type { CredentialPlugin } from './credential-plugin.ts'
 
 /** The entries of one context. The paths in them are absolute. */
@@ -83,11 +84,13 @@ function existingPaths(paths: string): readonly string[] {
 }
 
 function readFile(path: string): KubeconfigFile {
-  const document = parseDocument(readFileSync(path, 'utf8'), { merge: true })
-  const [error] = document.errors
-  // The parser's message quotes the file, which has tokens.
-  if (error)
-    throw new Error(`${path}: invalid YAML in line ${error.linePos?.[0].line} (${error.code})`)
+  const lineCounter = new LineCounter()
+  const document = parseDocument(readFileSync(path, 'utf8'), { ...YAML_OPTIONS, lineCounter })
+  const error = yamlErrorOf(document)
+  if (error) {
+    const { line } = lineCounter.linePos(error.offset)
+    throw new Error(`${path}: invalid YAML in line ${line}: ${error.message}`)
+  }
   return { ...document.toJS(), dir: dirname(path) }
 }
 

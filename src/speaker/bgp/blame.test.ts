@@ -59,7 +59,7 @@ const EXTRAS = originsOf('ConfigMap')('', 'bgpextras')
 
 for (const [name, context, line, expected] of [
   ['a line of a neighbour', [ROUTER], 'neighbor 10.0.0.1 timers 10 30', peers('holdTime', 'tor')],
-  ['its password', [ROUTER], 'neighbor 10.0.0.1 password ***', peers('password', 'tor')],
+  ['its password', [ROUTER], 'neighbor 10.0.0.1 password hush', peers('password', 'tor')],
   [
     'the same address in a VRF',
     [`${ROUTER} vrf red`],

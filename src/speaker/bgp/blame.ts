@@ -10,7 +10,6 @@ import { type PlacedLine, readLines } from '../../frr/syntax/placed-lines.ts'
 import { settingOf } from '../../frr/syntax/tree.ts'
 import type { FrrModel } from '../../render/model.ts'
 import type { LineOrigin, TracedConf } from '../../render/origins.ts'
-import { withoutSecrets } from '../../render/print.ts'
 import type { FrrRejection } from './rejection-problems.ts'
 
 /**
@@ -31,11 +30,9 @@ export function originOf(
     'file',
   )
   const wanted = [...context, line].join('\n')
-  // FRR got the line in its own spelling, and the report has no password.
+  // FRR got the line in its own spelling.
   const isRejected = ({ path, line: written }: PlacedLine): boolean =>
-    [...path, ...(written === '' ? [] : [withoutSecrets(settingOf(kind, written).line)])].join(
-      '\n',
-    ) === wanted
+    [...path, ...(written === '' ? [] : [settingOf(kind, written).line])].join('\n') === wanted
   const found = readLines(own).find(isRejected)
   return found ? (origins[found.at] ?? 'template') : 'absent'
 }

@@ -4,7 +4,6 @@ import { declaredNeighbors, linesOfNeighbor, neighborOf } from '../../frr/diff/n
 import { printLines, readLines } from '../../frr/syntax/placed-lines.ts'
 import { removalOf, slotOf } from '../../frr/syntax/slot.ts'
 import { type ConfigContext, type ConfigTree, renderTree } from '../../frr/syntax/tree.ts'
-import { withoutSecrets } from '../../render/print.ts'
 
 /** A line with the openers of the contexts around it, as FRR reports it. */
 export interface ReportedLine {
@@ -20,7 +19,7 @@ export function withoutLine(text: string, { context, line }: ReportedLine): stri
     path.length = depth
     path[depth] = written.trim()
     const isHere = path.slice(0, depth).join('\n') === context.join('\n')
-    return isHere && withoutSecrets(path[depth]) === line
+    return isHere && path[depth] === line
   }
   return text
     .split('\n')

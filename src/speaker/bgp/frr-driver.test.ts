@@ -241,7 +241,7 @@ test('when FRR rejects the raw text of a FRRConfiguration, its sessions and all 
     component.problems().map(({ kind, name, path }) => [kind, name, path].join(' ')),
     ['FRRConfiguration a spec.raw.rawConfig'],
   )
-  assert.match(component.problems()[0]!.message, /no such line/)
+  assert.match(component.problems()[0]!.message, /^FRR refused "no \*\*\*": .*line 1 of the text/)
 })
 
 const withText = (name: string, rawConfig: string) =>

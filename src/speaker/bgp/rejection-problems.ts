@@ -2,6 +2,7 @@
 import type { Accepted } from '../../config/acceptance.ts'
 import { draftIn, type RejectedVersion } from '../../config/frr-rejections.ts'
 import { type Problem, problemAt, REFUSED_BY_FRR } from '../../config/problem.ts'
+import { placeWithoutSecrets } from '../../config/raw-text/masks.ts'
 import type { ApplyResult } from '../../frr/apply/apply.ts'
 import type { ServiceAnnouncement } from '../../reconciler/speaker/announcements.ts'
 
@@ -21,7 +22,7 @@ function shortened(written: string): string {
 }
 
 export function sentenceOf({ context, line, text }: FrrRejection): string {
-  const place = shortened([...context, line].join(' / '))
+  const place = shortened(placeWithoutSecrets(context, line))
   return text === ''
     ? `FRR refused "${place}" without saying why; this version may not know the setting`
     : `FRR refused "${place}": ${shortened(text)}`

@@ -1,4 +1,4 @@
-# expect: File /inputs/yaml-unknown-anchor.yaml line 2 unreadable
+# expect: File /inputs/yaml-unknown-anchor.yaml line 7, column 14 syntax
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool
 metadata:

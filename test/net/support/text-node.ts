@@ -197,7 +197,8 @@ export class TextNode implements AsyncDisposable {
       if (line === undefined) continue
       const lines = this.#texts.get(source)?.split('\n') ?? []
       const at = lines.findLastIndex((written) => words(written).startsWith(line))
-      const namesLine = (row: string) => row.includes(line) || row.includes(` line ${at + 1}:`)
+      const namesLine = (row: string) =>
+        row.includes(line) || new RegExp(`\\bline ${at + 1}\\b`).test(row)
       const isNamed = rows.some((row) => row.startsWith(KINDS[source]) && namesLine(row))
       assert.ok(isNamed, `${source} must be rejected for "${line}", but ${reported}`)
     }

@@ -3,7 +3,6 @@
 import type { ApplyResult } from '../../../src/frr/apply/apply.ts'
 import { commandsIn, splitConf } from '../../../src/frr/raw/split.ts'
 import { type ConfigTree, parseTree } from '../../../src/frr/syntax/tree.ts'
-import { withoutSecrets } from '../../../src/render/print.ts'
 
 /** Undefined when no line of the text matches. */
 export function rejectionOf(text: string, rejected: RegExp): ApplyResult | undefined {
@@ -11,8 +10,7 @@ export function rejectionOf(text: string, rejected: RegExp): ApplyResult | undef
   const inRaw = commandsIn(raw).map(({ at, line }) => ({ context: [], line, rawAt: at }))
   const found = [...linesIn(parseTree(own), []), ...inRaw].find(({ line }) => rejected.test(line))
   if (!found) return undefined
-  const line = withoutSecrets(found.line)
-  return { kind: 'rejected', ...found, line, text: '% no', restored: true, daemon: 'bgpd' }
+  return { kind: 'rejected', ...found, text: '% no', restored: true, daemon: 'bgpd' }
 }
 
 /** All lines, each with the openers around it. */
