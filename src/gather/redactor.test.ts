@@ -10,6 +10,13 @@ const PEER = { kind: 'BGPPeer', spec: { peerASN: 64512, password: SECRET } }
 
 /** Places of secrets in a text. */
 for (const [what, text, expected] of [
+  ['a description', ' Description: let me in\n  BGP state', ' Description: ***\n  BGP state'],
+  ['a description in JSON', '{"desc":"let \\"me","a":1}', '{"desc":"***","a":1}'],
+  [
+    'a description in the summary',
+    '10.0.0.1  4  64512  7  8  1  0  0 00:01:02  3  2 let me in',
+    '10.0.0.1  4  64512  7  8  1  0  0 00:01:02  3  2 ***',
+  ],
   ['YAML', 'password: letmein', 'password: ***'],
   ['JSON', '{"password":"let me in","a":1}', '{"password":***,"a":1}'],
   ['a log', '{"msg":"{\\"password\\":\\"let me in\\"}"}', '{"msg":"{\\"password\\":***}"}'],

@@ -48,6 +48,9 @@ const PATTERNS: readonly (readonly [RegExp, string])[] = [
     /((?:password|passwd|secretkey|token|api-?key)\\?["']?[ \t]*[:=][ \t]*)(\\?"[^"\n]*"|'[^'\n]*'|[^\s,;}\]]+)/gi,
     `$1${MASK}`,
   ],
+  // FRR repeats the description of a neighbor: in its details, in JSON, and in the last column of the summary.
+  [/^( Description: |\S+ +4(?: +\d+){6}(?: +\S+){3} ).+/gm, `$1${MASK}`],
+  [/"desc": ?"(?:[^"\\]|\\.)*"/g, `"desc":"${MASK}"`],
   // Free text: the one word that follows.
   [/\b(password)([ \t]+(?:is[ \t]+)?)([^\s:=,;]+)/gi, `$1$2${MASK}`],
 ]

@@ -6,11 +6,10 @@ export function printPlan(plan: unknown, indent = 2): string {
   return JSON.stringify(plan, replace, indent)
 }
 
-/** Lines that users write for FRR's configuration. */
-const FRR_TEXTS: ReadonlySet<string> = new Set(['extras', 'text'])
-
-function replace(key: string, value: unknown): unknown {
-  if (FRR_TEXTS.has(key) && typeof value === 'string') return withoutSecrets(value)
+/** `extras` and the `text` of a `RawText` are lines that users write for FRR. Other fields named `text` are sentences. */
+function replace(this: object, key: string, value: unknown): unknown {
+  const isRaw = key === 'extras' || (key === 'text' && 'part' in this)
+  if (isRaw && typeof value === 'string') return withoutSecrets(value)
   if (typeof value === 'bigint') return exact(value)
   if (value instanceof Map) return Object.fromEntries(value)
   if (value instanceof Set) return [...value].sort()

@@ -51,7 +51,8 @@ const IN_LINES: Places = {
     inRouter(`neighbor ${PEER} password=${password}`),
   'a removal': ({ typo, password }) => inRouter(`no neighbor ${PEER} ${typo} ${password}`),
   'a comment': ({ password }) => `! ${password}\n${inRouter(`# was ${password}`)}`,
-  'a description': ({ address, password }) => ofNewNeighbor(address, `description ${password}`),
+  'a description': ({ address, password }) =>
+    ofNewNeighbor(address, `description ${password}\n neighbor ${address} activate`),
   'a key chain': ({ name, password }) => `key chain ${name}\n key 1\n  key-s ${password}`,
   'a key of OSPF': ({ password }) => `interface lo\n ip ospf message-dig 1 md ${password}`,
   'a key of RIP': ({ password }) => `interface lo\n ip rip authentication string ${password}`,
