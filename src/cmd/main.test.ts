@@ -230,7 +230,13 @@ test('a folder that 0.1.0 accepted, and no API server would, has warnings and ke
   const { exitCode, stderr } = await ferrule(['check', '--objects', files.dir])
   assert.equal(exitCode, 0)
   assert.match(stderr, /\n4 warnings in 1 object$/)
-  const { stdout } = await ferrule(['render', '--objects', files.dir, '--node=n1'])
+  const { stdout } = await ferrule([
+    'render',
+    '--objects',
+    files.dir,
+    '--node=n1',
+    '--show-secrets',
+  ])
   assert.deepEqual(stdout.match(/(?<= password )\S+/g), [
     's3cret!',
     'of-this-file',

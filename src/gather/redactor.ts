@@ -144,7 +144,7 @@ export class Redactor {
       if (isHidden && typeof entry === 'string') return [[key, this.#masked(entry)]]
       if (FRR_KEY.test(key) && typeof entry === 'string') return [[key, this.frrText(entry)]]
       if (key === 'passwordSecret')
-        return [[key, this.value(mapTexts(entry, shownName), depth + 1)]]
+        return [[key, this.value(mapTexts(entry, withShownName), depth + 1)]]
       // This annotation repeats the whole object as JSON. If it cannot be parsed, it may hide a secret.
       if (key === LAST_APPLIED && parseJson(entry) === undefined) return [[key, MASK]]
       return [[key, this.value(entry, depth + 1)]]
@@ -186,6 +186,9 @@ function mapTexts(map: unknown, change: (text: string, key: string) => string): 
     entries.map(([key, value]) => [key, typeof value === 'string' ? change(value, key) : value]),
   )
 }
+
+const withShownName = (text: string, key: string): string =>
+  key === 'name' ? shownName(text) : text
 
 /** Hides the places in which an object of a kind with passwords may have any text. */
 function withoutFreeTexts(object: Fields): Fields {
