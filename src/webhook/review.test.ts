@@ -411,7 +411,7 @@ for (const [what, spec, message] of [
     { ...PEER, holdTime: '90' },
     /^spec\.holdTime: "90" is not a duration/,
   ],
-  ['text for a number', { ...PEER, myASN: 'x' }, /^spec\.myASN: must be a number, not "x"$/],
+  ['text for a number', { ...PEER, myASN: 'x' }, /^spec\.myASN: must be a number$/],
   ['a field that is required', { peerASN: 1 }, /^spec\.myASN: is required: a number/],
 ] as const) {
   test(`status 400 for ${what}`, () => assertDenied(create('BGPPeer', spec), message, 400))
