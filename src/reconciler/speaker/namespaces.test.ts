@@ -239,10 +239,11 @@ class Round {
     for (const sharer of sharers) {
       const isHost = sharer.namespace === host
       if (sharer.pods.length === 0 || !areTogether(isHost ? ofHost : group)) continue
-      // A Service that has joined the addresses of two hosts cannot expect one node for both.
-      const isBetween = !hasOneHost && !isHost
-      // The controller may still have to reject a status.
-      if (isBetween || (!isHost && group.some((it) => this.#foreign.has(keyOf(it))))) continue
+      // The guest of two hosts cannot expect one node for both.
+      if (!isHost && !hasOneHost) continue
+      // Another program's status may lose a dispute with its own namespace, or with its host.
+      const rivals = group.filter((it) => it !== sharer && (!isHost || it.namespace === host))
+      if (this.#foreign.has(keyOf(sharer)) && rivals.length > 0) continue
       counts[isHost ? 'hosts' : 'guests']++
       const ways = new Map([['the LAN', answering]])
       for (const router of ROUTERS) {

@@ -176,6 +176,14 @@ for (const [title, objects, expected] of [
   )
 }
 
+test("a guest that no longer shares does not silence its host's Gateway", () => {
+  const hosts = [{ address: V4, namespaces: ['lab', 'shop'] }]
+  const recorded = { ...SITE[0]!, status: { hosts } } as Given
+  const objects = [ALL, ...gateway({}), ...sharer('shop/web', ['n1'], { sharing: '' })]
+  const { storedPools } = world([recorded])
+  assert.deepEqual(nodesOf(V4, objects, { storedPools }), { bgp: 'n2', layer2: 'n2' })
+})
+
 test("a guest's labels and Pods do not change the attributes of the host's route", () => {
   const ads = [
     bgpAd('all', { weightByEndpoints: true }),

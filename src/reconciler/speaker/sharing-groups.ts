@@ -133,7 +133,7 @@ function groupsOf(sharers: readonly Sharer[], arrivals: Arrivals): SharedAddress
     turns.get(a)! - turns.get(b)! || compareText(a.seniority, b.seniority)
   const barred = new Map<string, SharingBar>()
   const groupAt = new Map<string, Sharer[]>()
-  const disputed = disputedIn(sharers)
+  const disputed = disputedIn(turns)
   for (const sharer of sharers.toSorted(bySeniority)) {
     const met = [...new Set(sharer.addresses.map(({ text }) => groupAt.get(text)))]
     const [first = [], ...others] = met.filter((group) => group !== undefined)
@@ -163,16 +163,20 @@ function turnOf({ addresses, namespace }: Sharer, arrivals: Arrivals): number {
 }
 
 /** The statuses of other programs with the address of a Service that does not share it. The controller rejects them, if one runs. */
-function disputedIn(sharers: readonly Sharer[]): ReadonlySet<Sharer> {
-  const own = sharers.filter(({ request }) => !request.statusWriter)
-  const held = own.flatMap(({ addresses, request }) =>
-    addresses.map(({ text }) => ({ text, request })),
+function disputedIn(turns: ReadonlyMap<Sharer, number>): ReadonlySet<Sharer> {
+  const { own = [], others = [] } = Object.groupBy(turns.keys(), ({ request }) =>
+    request.statusWriter ? 'others' : 'own',
   )
-  const holders = Map.groupBy(held, ({ text }) => text)
-  const isDisputed = ({ request, addresses, pool }: Sharer) => {
-    const rules = { takesAnyBackend: pool.localSharing ?? false }
-    const others = addresses.flatMap(({ text }) => holders.get(text) ?? [])
-    return others.some((other) => whyNotShared(other.request.terms, request.terms, rules))
+  const held = own.flatMap((holder) => holder.addresses.map(({ text }) => ({ text, holder })))
+  const holdersAt = Map.groupBy(held, ({ text }) => text)
+  const isDisputed = (sharer: Sharer) => {
+    const rules = { takesAnyBackend: sharer.pool.localSharing ?? false }
+    const holders = sharer.addresses.flatMap(({ text }) => holdersAt.get(text) ?? [])
+    // A guest must not silence its host by an edit.
+    const earlier = holders.filter(({ holder }) => turns.get(holder)! <= turns.get(sharer)!)
+    return earlier.some(({ holder }) =>
+      whyNotShared(holder.request.terms, sharer.request.terms, rules),
+    )
   }
-  return new Set(sharers.filter((sharer) => sharer.request.statusWriter && isDisputed(sharer)))
+  return new Set(others.filter(isDisputed))
 }
