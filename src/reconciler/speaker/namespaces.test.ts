@@ -40,34 +40,36 @@ const AD_SETS: readonly (readonly Advertisement[])[] = [
 const addressOf = (family: 4 | 6, host: number): string =>
   family === 4 ? `192.0.2.${host}` : `2001:db8::${host || ''}`
 
-const anyHosts = fc.tuple(fc.constantFrom(0, 0, 0, 1), fc.constantFrom(0, 0, 0, 1))
+const anyHosts = fc.tuple(fc.constantFrom(0, 0, 0, 1), fc.constantFrom(0, 0, 1, 2))
 /** Most values are such that Services can share. */
 const anySpec = fc.record({
   sharing: fc.constantFrom('k', 'k', 'k', 'k', 'other', ''),
   app: fc.constantFrom('nginx', 'nginx', 'mail', ''),
   isLocal: fc.constantFrom(true, true, false),
-  port: fc.integer({ min: 1, max: 9 }),
+  port: fc.integer({ min: 1, max: 20 }),
   families: fc.constantFrom<TenantSpec['families']>([4], [4], [6], [4, 6], [6, 4]),
   tier: fc.constantFrom('gold', 'gold', 'tin'),
-  isGateway: fc.constantFrom(false, false, false, true),
   hosts: fc.option(anyHosts, { freq: 4 }),
 })
 type DrawnSpec = typeof anySpec extends fc.Arbitrary<infer Spec> ? Spec : never
 
 const anyStep = fc.record({
-  action: fc.constantFrom('apply', 'apply', 'apply', 'edit', 'pods', 'status', 'delete'),
+  action: fc.constantFrom('apply', 'apply', 'apply', 'edit', 'pods', 'delete'),
   namespace: fc.constantFrom('shop', 'lab', 'wiki'),
-  name: fc.constantFrom('a', 'b', 'c'),
+  name: fc.constantFrom('a', 'b', 'c', 'gateway'),
   spec: anySpec,
   field: fc.constantFrom('sharing', 'app', 'isLocal', 'port', 'tier', 'named'),
-  pods: fc.subarray(NODES, { maxLength: 2 }),
+  pods: fc.oneof(fc.subarray(NODES), fc.subarray(NODES, { minLength: 1, maxLength: 1 })),
   /** `down`: no controller runs during the write. `restart`: another one starts during the grace period. */
-  controller: fc.constantFrom('up', 'up', 'up', 'restart', 'down'),
+  controller: fc.constantFrom('up', 'up', 'restart', 'down'),
 })
 type Step = typeof anyStep extends fc.Arbitrary<infer Drawn> ? Drawn : never
 
 const anyRound = fc.record({
-  setUp: fc.record({ localSharing: fc.boolean(), ads: fc.constantFrom(...AD_SETS) }),
+  setUp: fc.record({
+    localSharing: fc.constantFrom(true, true, false),
+    ads: fc.constantFrom(...AD_SETS),
+  }),
   /** The Pods of two Services with equal selectors, to which 0.5.0 has given one address. */
   pair: fc.option(fc.tuple(fc.subarray(NODES), fc.subarray(NODES)), { freq: 2 }),
   steps: fc.array(anyStep, { minLength: 1, maxLength: 25, size: 'max' }),
@@ -76,7 +78,7 @@ const anyRound = fc.record({
 const keyOf = ({ namespace, name }: Pick<TenantService, 'namespace' | 'name'>): string =>
   `${namespace}/${name}`
 
-function specOf({ hosts, ...spec }: DrawnSpec): TenantSpec {
+function specOf({ hosts, ...spec }: DrawnSpec): Omit<TenantSpec, 'isGateway'> {
   return { ...spec, named: hosts ? spec.families.map((it, at) => addressOf(it, hosts[at]!)) : [] }
 }
 
@@ -163,7 +165,14 @@ class Round {
     const key = keyOf({ namespace, name })
     const known = this.#services.get(key)
     const created = this.#cluster.controller.now
-    const fresh = { ...specOf(drawn), namespace, name, pods, created }
+    const fresh = {
+      ...specOf(drawn),
+      namespace,
+      name,
+      pods,
+      created,
+      isGateway: name === 'gateway',
+    }
     if (known && action === 'delete') {
       this.#services.delete(key)
       this.#foreign.delete(key)
@@ -172,12 +181,12 @@ class Round {
     }
     // The API server lets nobody change the class, or the first IP family.
     const { families, isGateway } = known ?? fresh
-    const edited = { ...fresh, ...specOf({ ...drawn, families, isGateway }) }
+    const edited = { ...fresh, ...specOf({ ...drawn, families }) }
     let next: TenantService = { ...edited, created: known?.created ?? created }
     if (known && action === 'edit') next = { ...known, [field]: edited[field] }
-    if (known && (action === 'pods' || action === 'status')) next = { ...known, pods }
+    if (known && action === 'pods') next = { ...known, pods }
     // The controller of a Gateway copies the tenant's addresses into the status.
-    const isCopied = action === 'status' && isGateway && edited.named.length > 0
+    const isCopied = action === 'apply' && isGateway && edited.named.length > 0
     if (isCopied) this.#foreign.add(key)
     this.#services.set(key, next)
     this.#cluster.write(next, isCopied ? { ips: edited.named, writer: 'gateway' } : undefined)
