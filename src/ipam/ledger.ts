@@ -26,7 +26,7 @@ interface UsedAddress {
   readonly users: AddressUser[]
   /** Its pool has `localSharing`. */
   readonly takesAnyBackend: boolean
-  /** Built when a Service asks to join several users, because most addresses have one. */
+  /** Built when a Service asks to join, because most addresses have one user. */
   sharers?: Sharers
 }
 
@@ -258,7 +258,16 @@ export function findShared(
   if (terms.sharing === '') return undefined
   const group = sharingGroup(pool.name, family, terms)
   const list = ledger.shared.get(group) ?? []
+  // Each of thousands of Services may pass thousands of addresses, so the cheap questions come first.
+  const mayFit = (used: UsedAddress) => {
+    const { namespace, backend } = used.users[0]!.terms
+    if (!crossesNamespaces && namespace !== terms.namespace) return false
+    if (!used.takesAnyBackend && backend !== terms.backend) return false
+    const { byPort } = sharersOf(used)
+    return !terms.ports.some((port) => byPort.has(port))
+  }
   const isOpen = (used: UsedAddress) =>
+    mayFit(used) &&
     (crossesNamespaces || !userOfOtherNamespace(ledger, used.address, user)) &&
     !findConflict(ledger, used.address, user) &&
     (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)

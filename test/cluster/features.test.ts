@@ -120,6 +120,23 @@ suite('the optional features', { skip: await skipWithoutCluster() }, () => {
     assert.equal(await cluster.addressOf('web'), web)
   })
 
+  step(
+    'a pool that is the LAN: no Service keeps the address of the gateway, a node or a printer',
+    async () => {
+      await cluster.addMachine('printer', ['192.0.2.14/24'])
+      const addresses = ['192.0.2.0-192.0.2.1', '192.0.2.11-192.0.2.15']
+      await cluster.apply(
+        objectText('IPAddressPool', 'lan', { addresses, autoAssign: false }) +
+          layer2Text('lan', { ipAddressPools: ['lan'] }),
+      )
+      await shop.apply('beside', { annotations: { 'metallb.io/address-pool': 'lan' } })
+      await shop.shows('beside', '192.0.2.15')
+      await cluster.answeredBy('192.0.2.15', ownerOf('192.0.2.15', NAMES))
+      const given = (await shop.events('beside')).filter((event) => event.includes('IPAllocated'))
+      assert.doesNotMatch(given.join(), /192\.0\.2\.([01]|1[123]) /)
+    },
+  )
+
   step('weightByEndpoints: the route has the number of the Pods on its node', async () => {
     const secondPod = '  - { addresses: [10.244.1.6], nodeName: n2 }\n'
     await cluster.apply(routed('weighted', { spec: LOCAL }) + secondPod)

@@ -1,4 +1,4 @@
-// Drill: faults. Services get the addresses of the gateway and of a node while these machines are silent, so no probe would
+// Drill: faults. Services have the addresses of the gateway and of a node while these machines are silent, so no probe would
 // protect them. A client's ARP is the judge.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -42,11 +42,11 @@ test('no speaker answers for its gateway or for another node', {
   await machines[1]!.exec(['nft', mute])
   // The speakers take the Services in their order, so the answer for the last one shows that they have seen all.
   const fence = '192.0.2.220'
-  await cluster.apply(
-    [...addresses, fence]
-      .map((address, at) => servedText(`s${at}`, { address, pod: 'n1' }))
-      .join(''),
-  )
+  for (const [at, address] of addresses.entries()) {
+    await cluster.apply(servedText(`s${at}`, { address, pod: 'n1' }))
+    await cluster.restoreAddress(`s${at}`, address)
+  }
+  await cluster.apply(servedText('fence', { address: fence, pod: 'n1' }))
   await eventually(async () =>
     assert.equal((await site.readWire([fence])).get(fence)!.layer2.length, 1),
   )

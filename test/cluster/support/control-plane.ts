@@ -158,6 +158,21 @@ export class ControlPlane implements AsyncDisposable {
     return (await this.addressesOf(service))[0]!
   }
 
+  /** Writes an address into the status of a Service, as a restore or an earlier version does. The controller would not give it. */
+  async restoreAddress(service: string, ip: string): Promise<void> {
+    const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip }] } } })
+    await this.server.kubectl(
+      'patch',
+      'service',
+      service,
+      '-n',
+      SHOP,
+      '--subresource=status',
+      '-p',
+      patch,
+    )
+  }
+
   async addressesOf(service: string): Promise<readonly string[]> {
     const assigned = async (): Promise<readonly string[] | undefined> => {
       const ingress = (await this.find('Service', service))?.status?.loadBalancer?.ingress

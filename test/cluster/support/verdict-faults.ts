@@ -78,6 +78,13 @@ export function drawFault(site: VerdictSite, random: Random): DrawnFault {
     undo: () => cluster.remove('Service', 'extra'),
     shows: () => true,
   })
+  const keeps = (what: string, address: string): DrawnFault => ({
+    ...asksFor(what, address),
+    cause: async () => {
+      await asksFor(what, address).cause()
+      await cluster.restoreAddress('extra', address)
+    },
+  })
   const edited = (
     what: string,
     target: string,
@@ -256,8 +263,8 @@ export function drawFault(site: VerdictSite, random: Random): DrawnFault {
     ),
     asksFor('another machine', PRINTER),
     asksFor('another machine, beside two free ones', `192.0.2.248,192.0.2.249,${PRINTER}`),
-    asksFor('the gateway', ROUTER.address),
-    asksFor(`node ${name}`, addressOfNode(name)),
+    keeps('the gateway', ROUTER.address),
+    keeps(`node ${name}`, addressOfNode(name)),
   ]
   return random.oneOf(faults)
 }

@@ -12,6 +12,7 @@ export const RELEASES = {
   '0.2.0': 'c990f48',
   '0.3.0': 'bb729c00',
   '0.4.0': 'b3aee55f',
+  '0.5.0': 'b80f22fb',
 } as const
 
 /** Returns its entry point. */
