@@ -171,7 +171,9 @@ const stateFacts = {
       description:
         'Interfaces that share a LAN with another one, and answer for their own networks.',
     }),
-  gateways: texts('Its default gateways. Only with an L2Advertisement.').optional(),
+  gateways: texts(
+    'Its default gateways. Without layer 2, only the best one of each IP family.',
+  ).optional(),
   version: text("The speaker's version of Ferrule.").optional(),
   lbClass: text('The flag `--lb-class` of the speaker.').optional(),
   ignoreExcludeLB: flag('The speaker has the flag `--ignore-exclude-lb`.'),

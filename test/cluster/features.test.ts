@@ -124,6 +124,10 @@ suite('the optional features', { skip: await skipWithoutCluster() }, () => {
     'a pool that is the LAN: no Service keeps the address of the gateway, a node or a printer',
     async () => {
       await cluster.addMachine('printer', ['192.0.2.14/24'])
+      // No Service has started layer 2 yet.
+      await eventually(async () =>
+        assert.match(JSON.stringify(await cluster.list('ConfigurationState')), /"gateways":\["192/),
+      )
       const addresses = ['192.0.2.0-192.0.2.1', '192.0.2.11-192.0.2.15']
       await cluster.apply(
         objectText('IPAddressPool', 'lan', { addresses, autoAssign: false }) +

@@ -1,6 +1,19 @@
 # The differences from earlier releases that promises.test.ts accepts. Each entry repeats lines of that test, and says why
 # they break nothing. CONTRIBUTING.md lists the kinds.
 
+- version: 0.6.0
+  kind: optionalPermissions
+  why: 'The controller may create the Secret `ferrule-hide-names`. Without that, port 7472 shows names as before. Since 0.5.0 it may read and write the ConfigMap `ferrule-history`, and without that it keeps no history.'
+  lines:
+    - 'permissions: install.yaml Role controller: create configmaps ferrule-history, create secrets ferrule-hide-names, get configmaps ferrule-history, list bgpsessionstates, list pods, list servicel2statuses, patch configmaps ferrule-history, patch secrets ferrule-hide-names, watch bgpsessionstates, watch pods, watch servicebgpstatuses, watch servicel2statuses'
+    - 'permissions: install.yaml Role controller: create configmaps ferrule-history, create secrets ferrule-hide-names, get configmaps ferrule-history, patch configmaps ferrule-history, patch secrets ferrule-hide-names'
+    - 'permissions: install.yaml Role controller: create configmaps ferrule-history, delete servicebgpstatuses, get configmaps ferrule-history, get configurationstates, list bgpsessionstates, list frrconfigurations, list pods, list servicebgpstatuses, list servicel2statuses, patch configmaps ferrule-history, patch secrets ferrule-hide-names, patch secrets memberlist, watch bgpsessionstates, watch frrconfigurations, watch pods, watch servicebgpstatuses, watch servicel2statuses'
+    - 'permissions: install.yaml Role controller: create secrets ferrule-hide-names, patch secrets ferrule-hide-names'
+    - 'permissions: operator.yaml Role controller: create configmaps ferrule-history, create secrets ferrule-hide-names, get configmaps ferrule-history, list bgpsessionstates, list pods, list servicel2statuses, patch configmaps ferrule-history, patch secrets ferrule-hide-names, watch bgpsessionstates, watch pods, watch servicebgpstatuses, watch servicel2statuses'
+    - 'permissions: operator.yaml Role controller: create configmaps ferrule-history, create secrets ferrule-hide-names, get configmaps ferrule-history, patch configmaps ferrule-history, patch secrets ferrule-hide-names'
+    - 'permissions: operator.yaml Role controller: create configmaps ferrule-history, delete servicebgpstatuses, get configmaps ferrule-history, get configurationstates, list bgpsessionstates, list frrconfigurations, list pods, list servicebgpstatuses, list servicel2statuses, patch configmaps ferrule-history, patch secrets ferrule-hide-names, patch secrets memberlist, watch bgpsessionstates, watch frrconfigurations, watch pods, watch servicebgpstatuses, watch servicel2statuses'
+    - 'permissions: operator.yaml Role controller: create secrets ferrule-hide-names, patch secrets ferrule-hide-names'
+
 - version: 0.5.0
   kind: corrected
   why: 'A Helm upgrade keeps `loadBalancerClass`, `layer2Only` and `--ml-key-bytes` if its values do not mention them. To remove one, set `""`, `false` or `--ml-key-bytes=32`.'
@@ -13,17 +26,6 @@
   why: '`FerruleGossipIncomplete` does not fire for members of `ferrule vip`.'
   lines:
     - 'changed: alert FerruleGossipIncomplete: sum without (state) (ferrule_gossip_members{state=~"alive|suspect"}) < scalar(count(up{namespace="metallb-system", job="speaker"} == 1)) for 5m warning → sum without (state) (ferrule_gossip_members{state=~"alive|suspect"}) < scalar(count(up{namespace="metallb-system", job="speaker"} == 1)) unless ferrule_vip_healthy_bool for 5m warning'
-
-- version: 0.5.0
-  kind: optionalPermissions
-  why: 'The controller may read and write the ConfigMap `ferrule-history`. Without that it keeps no history.'
-  lines:
-    - 'permissions: install.yaml Role controller: create configmaps ferrule-history, delete servicebgpstatuses, get configmaps ferrule-history, get configurationstates, list bgpsessionstates, list frrconfigurations, list pods, list servicebgpstatuses, list servicel2statuses, patch configmaps ferrule-history, patch secrets memberlist, watch bgpsessionstates, watch frrconfigurations, watch pods, watch servicebgpstatuses, watch servicel2statuses'
-    - 'permissions: install.yaml Role controller: create configmaps ferrule-history, get configmaps ferrule-history, list bgpsessionstates, list pods, list servicel2statuses, patch configmaps ferrule-history, watch bgpsessionstates, watch pods, watch servicebgpstatuses, watch servicel2statuses'
-    - 'permissions: install.yaml Role controller: create configmaps ferrule-history, get configmaps ferrule-history, patch configmaps ferrule-history'
-    - 'permissions: operator.yaml Role controller: create configmaps ferrule-history, delete servicebgpstatuses, get configmaps ferrule-history, get configurationstates, list bgpsessionstates, list frrconfigurations, list pods, list servicebgpstatuses, list servicel2statuses, patch configmaps ferrule-history, patch secrets memberlist, watch bgpsessionstates, watch frrconfigurations, watch pods, watch servicebgpstatuses, watch servicel2statuses'
-    - 'permissions: operator.yaml Role controller: create configmaps ferrule-history, get configmaps ferrule-history, list bgpsessionstates, list pods, list servicel2statuses, patch configmaps ferrule-history, watch bgpsessionstates, watch pods, watch servicebgpstatuses, watch servicel2statuses'
-    - 'permissions: operator.yaml Role controller: create configmaps ferrule-history, get configmaps ferrule-history, patch configmaps ferrule-history'
 
 - version: 0.4.0
   kind: corrected

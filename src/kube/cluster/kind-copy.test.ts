@@ -39,6 +39,19 @@ for (const [title, before, now, isChange] of [
   })
 }
 
+test('the passes see a Service whose ClusterIP is in a pool, whichever of the two comes first', () => {
+  const filter = new ServiceFilter()
+  const copy = new KindCopy(RESOURCES.Service, 'default', filter)
+  const pools = new KindCopy(RESOURCES.IPAddressPool, 'default')
+  copy.put(object('Service', { spec: { clusterIP: '10.96.0.10' } }))
+  filter.notePool(pools.put(pool('192.0.2.0/24'))!, copy)
+  assert.equal(copy.take().length, 0)
+  filter.notePool(pools.put(pool('10.96.0.5-10.96.0.20'))!, copy)
+  assert.partialDeepStrictEqual(copy.take(), [{ object: { spec: { clusterIP: '10.96.0.10' } } }])
+  copy.put(object('Service', { spec: { clusterIPs: ['10.96.0.11'] } }))
+  assert.partialDeepStrictEqual(copy.take(), [{ object: { spec: { clusterIPs: ['10.96.0.11'] } } }])
+})
+
 test('a Service that is no load balancer exists for the passes only until its address is taken back', () => {
   const copy = new KindCopy(RESOURCES.Service, 'default', new ServiceFilter())
   const seen = (type: string, ingress: readonly object[]) => {

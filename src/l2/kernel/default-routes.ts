@@ -8,6 +8,7 @@ import {
   encodeGatewayDump,
   encodeRouteLookup,
   mayChangeDefault,
+  type NextHop,
 } from '../wire/gateway-dumps.ts'
 import { decodeRoute, encodeDump, type LinkMessage } from '../wire/rtnetlink.ts'
 import { closeSocket, isSystemError, memoryOf, receiveBytes, watchSocket } from './libc.ts'
@@ -27,11 +28,15 @@ export function readDefaultRoutes(): DefaultRoute[] {
   return datagrams.flatMap((datagram) => decodeDefaultRoutes(datagram, links)).toArray()
 }
 
+/** One question to the kernel, however many routes it has. */
+export const readNextHop = (destination: Address): NextHop | undefined =>
+  readDump(encodeRouteLookup(destination)).map(decodeRouteLookup).toArray()[0]
+
 /** Returns a function that names the interface through which a packet would leave. */
 export function openRouteLookup(): (destination: Address) => string | undefined {
   let names = new Map<number, string>()
   return (destination) => {
-    const [index] = readDump(encodeRouteLookup(destination)).map(decodeRouteLookup)
+    const index = readNextHop(destination)?.index
     if (index === undefined) return undefined
     if (!names.has(index)) names = new Map(readLinks().map((link) => [link.index, link.name]))
     return names.get(index)

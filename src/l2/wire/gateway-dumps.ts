@@ -53,11 +53,19 @@ export function encodeRouteLookup({ family, bits }: Address): Uint8Array {
   return bytes
 }
 
-/** The index of the interface in the answer. Without a route, the answer is an error. */
-export const decodeRouteLookup = (datagram: Uint8Array): number | undefined =>
-  datagram[4] === RTM_NEWROUTE
-    ? numberOf(findValue(recordsIn(datagram.subarray(HEAD_BYTES)), RTA_OIF))
-    : undefined
+export interface NextHop {
+  /** That of the interface. */
+  readonly index: number | undefined
+  readonly gateway: Address | undefined
+}
+
+/** Without a route, the answer is an error. */
+export function decodeRouteLookup(datagram: Uint8Array): NextHop | undefined {
+  if (datagram[4] !== RTM_NEWROUTE) return undefined
+  const attributes = recordsIn(datagram.subarray(HEAD_BYTES))
+  const gateway = findValue(attributes, RTA_GATEWAY)
+  return { index: numberOf(findValue(attributes, RTA_OIF)), gateway: gateway && addressIn(gateway) }
+}
 
 export class Gateways {
   readonly #addresses = new Set<string>()

@@ -6,6 +6,7 @@ import type { DeliveryFault } from '../../api/status-kinds.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
 import type { L2Link } from '../../l2/layer2.ts'
+import type { Address } from '../../net/address.ts'
 import { readIfThere, readKernelCounters } from '../../net/kernel-counters.ts'
 import { DEFAULT_VRF, interfacesWith, type Machine } from '../../net/machine.ts'
 import type { Log } from '../../program/log.ts'
@@ -15,6 +16,7 @@ import { askProxy, openHealthEdge } from '../health/health-edge.ts'
 import {
   type DeliveryFacts,
   type DeliveryKernel,
+  DISTANT_CLIENT,
   DROP_COUNTERS,
   decideDelivery,
 } from './delivery.ts'
@@ -26,6 +28,7 @@ export interface DeliveryEdge extends DeliveryKernel {
   /** By the names that `nstat` prints. */
   counters(): ReadonlyMap<string, number>
   machine(): Machine
+  gatewayTo(destination: Address): Address | undefined
 }
 
 export interface DeliveryInput {
@@ -37,6 +40,8 @@ export interface DeliveryInput {
 export interface DeliveryState {
   readonly faults: readonly DeliveryFault[]
   readonly hasProxy: boolean
+  /** The routers towards distant clients. The controller must know them before the first Service starts layer 2. */
+  readonly gateways: readonly string[]
 }
 
 /** A fault stays proven for so long after its last drop, so that rare clients do not turn the warning on and off. */
@@ -47,7 +52,7 @@ export class DeliveryWatch implements Disposable {
   readonly #wake: () => void
   readonly #timer: Disposable
   #input: DeliveryInput | undefined
-  #state: DeliveryState = { faults: [], hasProxy: false }
+  #state: DeliveryState = { faults: [], hasProxy: false, gateways: [] }
   #proxy: DeliveryFacts['proxy'] = 'absent'
   #lastAnswer: DeliveryFacts['proxy'] | undefined
   #counters: ReadonlyMap<string, number>
@@ -109,7 +114,10 @@ export class DeliveryWatch implements Disposable {
     // Drops that no setting explains must not prove a later one.
     if (!faults.some(({ isProven }) => isProven)) this.#roseAt.clear()
     const before = this.#state
-    this.#state = keepIdentity(before, { faults, hasProxy: this.#proxy !== 'absent' })
+    const gateways = Object.values(DISTANT_CLIENT).flatMap(
+      (client) => this.#edge.gatewayTo(client)?.text ?? [],
+    )
+    this.#state = keepIdentity(before, { faults, hasProxy: this.#proxy !== 'absent', gateways })
     if (this.#state !== before) this.#wake()
   }
 
@@ -135,7 +143,7 @@ export class DeliveryWatch implements Disposable {
 
 export async function openDeliveryEdge(machine: () => Machine): Promise<DeliveryEdge> {
   // On demand, because it needs koffi.
-  const { openRouteLookup } = await import('../../l2/kernel/default-routes.ts')
+  const { openRouteLookup, readNextHop } = await import('../../l2/kernel/default-routes.ts')
   const { read } = openHealthEdge()
   return {
     everyMs: 10_000,
@@ -143,6 +151,7 @@ export async function openDeliveryEdge(machine: () => Machine): Promise<Delivery
     counters: () => readKernelCounters(DROP_COUNTERS),
     machine,
     routeTo: openRouteLookup(),
+    gatewayTo: (destination) => readNextHop(destination)?.gateway,
     setting(path) {
       const text = readIfThere(`/proc/sys/net/${path}`)
       return text === '' ? undefined : Number(text)

@@ -60,6 +60,7 @@ function open(changes: Partial<Site>) {
     machine: () => ({ interfaces: Object.fromEntries(interfaces), vrfOf: () => site.vrf }),
     routeTo: (to: Parameters<typeof contains>[1]) =>
       Object.entries(site.routes).find(([text]) => contains(prefix(text), to))?.[1],
+    gatewayTo: () => undefined,
     setting: (path: string) => site.settings[path],
   }
   const watch = new DeliveryWatch({ edge, log: openLog('none') }, () => {})

@@ -33,7 +33,7 @@ export interface DeliveryFacts extends DeliveryKernel {
 }
 
 /** No network has a route of its own for these addresses (RFC 7526, RFC 5180). They get no packet. */
-const DISTANT_CLIENT = { 4: address('192.88.99.1'), 6: address('2001:2::1') }
+export const DISTANT_CLIENT = { 4: address('192.88.99.1'), 6: address('2001:2::1') }
 /** Interfaces of Cilium, of Calico with eBPF, and of OVN. These may have taken over from kube-proxy. */
 const OTHER_PROXIES = ['cilium_host', 'bpfin.cali', 'ovn-k8s-mp0']
 const FAULTS_MAX = 32

@@ -336,6 +336,7 @@ export class ReportLoop {
     const networks = this.#networks.of({
       isNeeded: world.config.pools.some(({ nodeNetwork }) => nodeNetwork),
     })
+    const gateways = new Set([...(layer2?.gateways ?? []), ...(delivery?.gateways ?? [])])
     const unheard = unheardReportOf(speakers, node)
     return {
       node,
@@ -350,7 +351,7 @@ export class ReportLoop {
       ...(withoutApiServer && { withoutApiServer }),
       ...(subnets && { subnets: subnets.slice(0, SUBNETS_MAX).map(({ text }) => text) }),
       ...(networks && { networks }),
-      ...(layer2?.gateways?.size && { gateways: [...layer2.gateways].sort() }),
+      ...(gateways.size > 0 && { gateways: [...gateways].sort() }),
       ...(layer2?.plan.l2 && !layer2.members && { withoutGossip: true }),
       ...(lbClass && { lbClass }),
       ...(ignoreExcludeLb && { ignoreExcludeLB: true }),

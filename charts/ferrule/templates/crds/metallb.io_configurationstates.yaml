@@ -365,7 +365,7 @@ spec:
                       - insteadOf
                       - subnets
                 gateways:
-                  description: Its default gateways. Only with an L2Advertisement.
+                  description: Its default gateways. Without layer 2, only the best one of each IP family.
                   type: array
                   items:
                     type: string
