@@ -3,6 +3,6 @@ apiVersion: v2
 name: ferrule
 description: A load balancer for bare-metal Kubernetes, API compatible with MetalLB.
 type: application
-version: 0.5.0
+version: 0.6.0
 appVersion: "dev"
 kubeVersion: ">= 1.28.0-0"

@@ -29,6 +29,18 @@ interface Largest {
 
 const SERVICES: readonly Largest[] = [
   { what: 'selector', limitKb: 100, fields: (own) => ({ spec: { selector: labels(own) } }) },
+  {
+    what: 'requested address',
+    limitKb: 100,
+    fields: (own) => ({ spec: { loadBalancerIP: long(own, 1_400_000) } }),
+  },
+  {
+    what: 'annotation',
+    limitKb: 100,
+    fields: (own) => ({
+      metadata: { annotations: { 'metallb.io/allow-shared-ip': long(own, 250_000) } },
+    }),
+  },
   // As much as their text.
   { what: 'labels', limitKb: 700, fields: (own) => ({ metadata: { labels: labels(own) } }) },
   {

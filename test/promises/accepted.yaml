@@ -2,6 +2,19 @@
 # they break nothing. CONTRIBUTING.md lists the kinds.
 
 - version: 0.6.0
+  kind: corrected
+  why: '`render` and plans hide passwords, and the comments of custom FRR configuration. `render --show-secrets` prints the former text.'
+  lines:
+    - 'changed: frr.conf has the new line "# ***", in bgp-extras-comment'
+    - 'changed: frr.conf has the new line "neighbor X password ***", in bgp-ebgp-multihop and 8 more'
+    - 'changed: frr.conf has the new line "neighbor X password ***", in bgp-ebgp-multihop and 10 more'
+    - 'changed: plan .speaker.frr.extras, in bgp-extras-comment: "# hello from the network team\n" → "# ***\n"'
+    - 'lost: frr.conf line "# hello from the network team", in bgp-extras-comment'
+    - 'lost: frr.conf line "neighbor X password s3cret", in bgp-ebgp-multihop and 6 more'
+    - 'lost: frr.conf line "neighbor X password secret-word", in frrconfig-password-of-peer and 1 more'
+    - 'lost: frr.conf line "neighbor X password your-secure-password", in guide-bgp-peer-authenticated and 1 more'
+
+- version: 0.6.0
   kind: optionalPermissions
   why: 'The controller may create the Secret `ferrule-hide-names`. Without that, port 7472 shows names as before. Since 0.5.0 it may read and write the ConfigMap `ferrule-history`, and without that it keeps no history.'
   lines:

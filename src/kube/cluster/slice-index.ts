@@ -2,11 +2,11 @@
 // change an announcement.
 import type { EndpointSlice, Service } from '../../api/core.ts'
 import type { BgpAdvertisementSpec } from '../../api/specs/bgp-advertisement.ts'
-import type { IpAddressPoolSpec } from '../../api/specs/ip-address-pool.ts'
 import { needsOwnPod } from '../../config/config.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { keyInKind } from '../../config/problem.ts'
 import { serviceKeyOfSlice } from '../../config/world.ts'
+import { sharingKeyOf } from '../../ipam/sharing.ts'
 import type { VersionedObject } from '../client/resources.ts'
 import type { ObjectChange } from '../source.ts'
 import type { ChangeFilter } from './kind-copy.ts'
@@ -16,6 +16,8 @@ export class SliceIndex implements ChangeFilter {
   readonly #slices = new Map<string, string | Set<string>>()
   /** Key of each LoadBalancer Service → `needsOwnPod`. */
   readonly #needed = new Map<string, boolean>()
+  /** The nodes of a shared address follow from the Pods on all nodes. A key stays, because the address outlasts the annotation. */
+  readonly #sharing = new Set<string>()
   readonly #node: string | undefined
   /** False: for the policy Local, only the Pods on this node matter. */
   #followsAllNodes: boolean
@@ -34,11 +36,10 @@ export class SliceIndex implements ChangeFilter {
   note(change: ObjectChange): Iterable<string> {
     const { kind } = change.ref
     const { spec } = (change.object ?? {}) as {
-      spec?: Partial<IpAddressPoolSpec & BgpAdvertisementSpec>
+      spec?: Partial<BgpAdvertisementSpec>
     }
     if (kind === 'Service') return this.#noteService(change)
-    if (kind === 'L2Advertisement' || kind === 'AddressPool' || spec?.localSharing)
-      return this.followAllNodes()
+    if (kind === 'L2Advertisement' || kind === 'AddressPool') return this.followAllNodes()
     // The first weight does not wait, so the pass that gets the advertisement needs the latest slices.
     if (spec?.weightByEndpoints) return this.followPodCounts()
     if (kind === 'EndpointSlice') this.#noteSlice(change)
@@ -67,11 +68,14 @@ export class SliceIndex implements ChangeFilter {
     const spec = (object as Service | undefined)?.spec
     if (spec?.type !== 'LoadBalancer') {
       this.#needed.delete(key)
+      this.#sharing.delete(key)
       return []
     }
-    if (this.#needed.get(key) === needsOwnPod(spec)) return []
+    const isKnown = this.#needed.get(key) === needsOwnPod(spec)
     this.#needed.set(key, needsOwnPod(spec))
-    return this.keysOf(key)
+    const beginsToShare = !this.#sharing.has(key) && sharingKeyOf(object as Service) !== ''
+    if (beginsToShare) this.#sharing.add(key)
+    return isKnown && !beginsToShare ? [] : this.keysOf(key)
   }
 
   /**
@@ -113,6 +117,7 @@ export class SliceIndex implements ChangeFilter {
     if (!hasReadyPod(before) || !hasReadyPod(now)) return false
     if (serviceKeyOfSlice(before) !== service) return false
     if (!isLocal) return true
+    if (this.#sharing.has(service)) return false
     const node = this.#node
     return !this.#followsAllNodes && hasReadyPod(before, node) === hasReadyPod(now, node)
   }
