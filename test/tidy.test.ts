@@ -86,6 +86,7 @@ const HARMLESS = new Map<string, readonly string[] | 'all'>([
       'createSecretKey',
       'hash',
       'KeyObject',
+      'timingSafeEqual',
       'X509Certificate',
     ],
   ],

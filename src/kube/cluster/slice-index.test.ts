@@ -123,3 +123,18 @@ test('a slice whose label names another Service leaves nothing with the first on
   assert.deepEqual([...index.keysOf('shop/web')], [])
   assert.deepEqual([...index.keysOf('shop/other')], ['shop/a'])
 })
+
+test('a Pod that moves between other nodes starts a pass only for a Local Service that may share its address', () => {
+  const changesWith = (annotations: Record<string, string>) => {
+    const index = new SliceIndex('n1')
+    const web = object('web', { spec: { type: 'LoadBalancer', externalTrafficPolicy: 'Local' } })
+    const annotated = { ...web, metadata: { ...web.metadata, annotations } }
+    index.note(new KindCopy(RESOURCES.Service, '').put(annotated)!)
+    const slices = new KindCopy(RESOURCES.EndpointSlice, '', index)
+    slices.put(object('a', { endpoints: [pod('n2')] }))
+    slices.take()
+    slices.put(object('a', { endpoints: [pod('n3')] }))
+    return slices.take().length
+  }
+  assert.deepEqual([changesWith({}), changesWith({ 'metallb.io/allow-shared-ip': 'k' })], [0, 1])
+})
