@@ -14,6 +14,8 @@ import {
   world,
 } from '../../../test/support/objects/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
+import { NO_EVIDENCE } from '../../report/verdict/evidence.ts'
+import { decideVerdicts } from '../../report/verdict/verdicts.ts'
 import type { L2World } from './election/l2-world.ts'
 import { planSpeaker } from './plan.ts'
 import { BgpPlanner } from './plan-bgp.ts'
@@ -178,7 +180,7 @@ for (const [title, objects, expected] of [
 
 test("a guest that no longer shares does not silence its host's Gateway", () => {
   const hosts = [{ address: V4, namespaces: ['lab', 'shop'] }]
-  const recorded = { ...SITE[0]!, status: { hosts } } as Given
+  const recorded = Object.assign(pool('pool', ['192.0.2.0/24']), { status: { hosts } })
   const objects = [ALL, ...gateway({}), ...sharer('shop/web', ['n1'], { sharing: '' })]
   const { storedPools } = world([recorded])
   assert.deepEqual(nodesOf(V4, objects, { storedPools }), { bgp: 'n2', layer2: 'n2' })
@@ -196,6 +198,25 @@ test("a guest's labels and Pods do not change the attributes of the host's route
   const networksWith = (more: readonly Given[]) =>
     planSpeaker(worldOf([...ads, ...host, ...more], 'n2')).frr.routers[0]!.networks
   assert.deepEqual(networksWith(guests({ isNamed: true, labels: { a: 'b' } })), networksWith([]))
+})
+
+test('the verdicts say why a guest is not announced', () => {
+  const causeOf = (objects: readonly Given[]) => {
+    const given = {
+      ...world([...SITE.filter((it) => it.kind !== 'L2Advertisement'), ...objects]),
+      ...PLAN_FLAGS,
+    }
+    const verdicts = decideVerdicts({ ...given, decisions: () => [] }, NO_EVIDENCE)
+    return verdicts.get('lab/a')!.addresses[0]!.cause!.text
+  }
+  const host = sharer('shop/web', ['n1'])
+  const gold = bgpAd('gold', { serviceSelectors: [{ matchLabels: { a: 'b' } }] })
+  const labelled = sharer('lab/a', ['n1'], { isNamed: true, labels: { a: 'b' } })
+  assert.match(causeOf([gold, ...host, ...labelled]), /whose Service no BGPAdvertisement selects/)
+  const both = sharer('lab/a', ['n1'], { isNamed: true, ips: [V4, V6] })
+  const other = sharer('wiki/web', ['n1'], { ips: [V6] })
+  assert.match(causeOf([ALL, ...host, ...other, ...both]), /two different namespaces/)
+  assert.match(causeOf([ALL, ...host, ...guests({ isNamed: true })]), /no node serves all/)
 })
 
 /** Two addresses for which the hash elects different nodes. */
