@@ -137,8 +137,8 @@ const TEXT_MAX = 1024
 export function shortText(text: string): string {
   if (text.length <= TEXT_MAX) return text
   const limit = `${text.length} characters, at most ${TEXT_MAX} are read`
-  // A part of a text keeps the whole text in memory. A copy does not.
-  return structuredClone(`${text.slice(0, 60)}… (${limit}; ${hash('sha256', text)})`)
+  // A part of a text keeps the whole text in memory. `join` makes a copy, and a template does not.
+  return [text.slice(0, 60), `… (${limit}; ${hash('sha256', text)})`].join('')
 }
 
 /** Reads the annotation with either prefix. A new key counts even when its value is empty. */

@@ -3,6 +3,25 @@
 
 - version: 0.6.0
   kind: corrected
+  why: 'A Service with the policy Local also gets a host route inside its aggregate, so the warning is needless.'
+  lines:
+    - 'changed: frr.conf has the new line "network X route-map class-cc877f", in aggregation-local-policy'
+    - 'lost: explain[] .remarks[].code, in aggregation-local-policy'
+    - 'lost: explain[] .remarks[].kind, in aggregation-local-policy'
+    - 'lost: explain[] .remarks[].name, in aggregation-local-policy'
+    - 'lost: explain[] .remarks[].namespace, in aggregation-local-policy'
+    - 'lost: explain[] .remarks[].path, in aggregation-local-policy'
+    - 'lost: explain[] .remarks[].severity, in aggregation-local-policy'
+
+- version: 0.6.0
+  kind: corrected
+  why: 'The controller gives out no address of a node, a router, a ClusterIP or a Service of another class, and does not count it as available.'
+  lines:
+    - 'changed: plan .controller.pools.pool.availableIPv4, in address-large-pools: 16646142 → 16646139'
+    - 'changed: plan .controller.pools.pool.availableIPv4, in address-large-pools and 1 more: 16646142 → 16646139'
+
+- version: 0.6.0
+  kind: corrected
   why: '`render` and plans hide passwords, and the comments of custom FRR configuration. `render --show-secrets` prints the former text.'
   lines:
     - 'changed: frr.conf has the new line "# ***", in bgp-extras-comment'
@@ -45,12 +64,6 @@
   why: 'The default of `speaker.secretName` is empty, which still means `memberlist`.'
   lines:
     - 'changed: chart value .speaker.secretName: "memberlist" → ""'
-
-- version: 0.4.0
-  kind: corrected
-  why: 'The controller gives out no address that a Service of another class has in its status, and does not count it as available.'
-  lines:
-    - 'changed: plan .controller.pools.pool.availableIPv4, in address-other-class: 256 → 255'
 
 - version: 0.4.0
   kind: optionalPermissions

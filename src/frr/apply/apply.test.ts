@@ -191,7 +191,7 @@ for (const [name, bad, context, line] of [
       daemon: 'bgpd',
       context,
       line,
-      text: `% Not today: ${line}`,
+      text: `% Not today: ${line.replace('hush', '***')}`,
       restored: true,
     })
     lab.assertRuns(CONFIG)

@@ -259,7 +259,7 @@ test('an address that a staying Service shares may get new connections', async (
   const { at, facts } = watching([...BGP, node('n2'), ...web('here', '192.0.2.2', 'Local')])
   facts.arriving = ['tcp 192.0.2.2']
   await at(0)
-  assert.equal(await at(5), 'True LastNode: no other node serves default/here')
+  assert.equal(await at(5), 'True LastNode: no other node serves default/here, default/web')
 })
 
 test('a speaker that cannot see new connections says so', async () => {
