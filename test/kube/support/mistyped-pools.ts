@@ -132,8 +132,8 @@ function rangeOf(text: string) {
   const family = familyOf(written)
   if (!isIP(written)) return undefined
   if (text.includes('/')) {
-    if (!/^(0|[1-9]\d*)$/.test(end) || Number(end) > (family === 'ipv6' ? 128 : 32))
-      return undefined
+    // As in Go, the length may have a leading zero.
+    if (!/^\d+$/.test(end) || Number(end) > (family === 'ipv6' ? 128 : 32)) return undefined
     list.addSubnet(written, Number(end), family)
   } else {
     if (isIP(end) !== isIP(written)) return undefined
