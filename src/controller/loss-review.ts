@@ -132,16 +132,15 @@ export class LossReview {
   }
 }
 
-/** By Service. Pods matter only with `needsOwnPod`, and where `localSharing` counts the Services that a node serves. */
+/** By Service. Pods matter only with `needsOwnPod`, and on a shared address, whose nodes serve most of its Services. */
 async function listLocalSlices(
   client: Client,
-  { before, after }: WorldChange,
+  { before }: WorldChange,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, readonly EndpointSlice[]>> {
-  const counts = [before, after].some(({ config }) => config.pools.some((it) => it.localSharing))
   const local = [...before.services].filter(
     ([, { metadata, spec }]) =>
-      needsOwnPod(spec) || (counts && userAnnotation(metadata.annotations, ALLOW_SHARED_IP)),
+      needsOwnPod(spec) || userAnnotation(metadata.annotations, ALLOW_SHARED_IP),
   )
   const found = new Map(local.map(([key]): [string, EndpointSlice[]] => [key, []]))
   if (local.length === 0) return found
