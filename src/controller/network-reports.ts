@@ -29,7 +29,7 @@ export class NetworkWatch implements Disposable {
   readonly #stop = new AbortController()
   #reports: NodeReports | undefined
   /** The keys of the Services with a ServiceL2Status. Undefined until the first question. */
-  #answered: ReadonlySet<string> | undefined
+  #answered: ReadonlySet<string> | 'unknown' | undefined
   #onChange = (): void => {}
   /** False while no pass has asked about an answer since the last change. Then the next one needs no pass either. */
   #isAsked = false
@@ -70,13 +70,14 @@ export class NetworkWatch implements Disposable {
       this.#answered = new Set()
       const serviceOf = (status: unknown) => claimIn(status as ServiceReport)?.service
       this.#watch('ServiceL2Status', serviceOf, (kept) => {
-        this.#answered = new Set(kept)
+        this.#answered = kept ? new Set(kept) : 'unknown'
         if (this.#isAsked) this.#onChange()
         this.#isAsked = false
       })
     }
     this.#isAsked = true
-    return this.#answered.has(key)
+    // In doubt, clients use the address, and it must not move.
+    return this.#answered === 'unknown' || this.#answered.has(key)
   };
 
   [Symbol.dispose](): void {

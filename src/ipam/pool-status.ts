@@ -2,9 +2,9 @@
 import type { AddressHosts, RetainedAddress } from '../api/specs/ip-address-pool.ts'
 import type { NodeNetworkStatus } from '../api/specs/node-network.ts'
 import type { Address, Family } from '../net/address.ts'
-import type { AddressInventory } from './allocate.ts'
 import { isInUse } from './ledger.ts'
 import type { PoolCapacity } from './pool-index.ts'
+import type { AddressInventory } from './pool-search.ts'
 import { ofFamily } from './request.ts'
 
 export interface PoolStatus {

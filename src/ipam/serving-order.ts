@@ -2,10 +2,10 @@
 // another order: the Service with the fewest pools to choose from goes first.
 import type { Pool } from '../config/config.ts'
 import { hasFamily } from '../config/node-network.ts'
-import type { AddressInventory } from './allocate.ts'
 import type { WaitingService } from './holders.ts'
 import { undoClaims } from './ledger.ts'
 import { whyPoolRejects } from './pool-index.ts'
+import type { AddressInventory } from './pool-search.ts'
 import type { ServiceOutcome } from './service-case.ts'
 
 /** `serve` claims what it gives. The other order counts only if it serves more Services, and all those of the first. */

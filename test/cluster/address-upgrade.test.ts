@@ -129,6 +129,8 @@ test('shared, retained and conflicting addresses of 0.5.0 stay through an upgrad
     await cluster.apply(serviceText(`lab/fence-${round}`, inPool('strict')))
     assert.notEqual(await has(`lab/fence-${round}`), retained)
     assert.deepEqual(await retainedInPool(), entries)
+    const { status } = (await cluster.find('IPAddressPool', 'all', NAMESPACE))!
+    assert.deepEqual([status?.hosts?.length, status?.sharers?.length], [2, 4])
     const reasons = await cluster.server.kubectl(
       'get',
       'events',
