@@ -20,6 +20,8 @@ import { skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
 
 const SEED = Number(process.env.SEED ?? 1)
 const NAMESPACE = 'metallb-system'
+const POOLS_PATH = `/apis/metallb.io/v1beta1/namespaces/${NAMESPACE}/ipaddresspools`
+const CHANGE = 'ferrule.dev/change'
 const RELEASE = ['ferrule', join(ROOT, 'charts/ferrule'), '-n', NAMESPACE, '--no-hooks', '-f', '-']
 /** Of the harmful edits of each tool. Their confirmation stays behind, and must not count for the next ones. */
 const CONFIRMED = 3
@@ -94,7 +96,7 @@ suite(`seed ${SEED}: typing errors in pools`, { skip }, () => {
     })
 
   async function assertStored(pools: Pools): Promise<void> {
-    const { items } = await read(`/apis/metallb.io/v1beta1/namespaces/${NAMESPACE}/ipaddresspools`)
+    const { items } = await read(POOLS_PATH)
     for (const { metadata, spec } of items) {
       assert.partialDeepStrictEqual(spec, pools[metadata.name])
       assert.deepEqual(spec.addresses, pools[metadata.name]!.addresses)
@@ -103,7 +105,12 @@ suite(`seed ${SEED}: typing errors in pools`, { skip }, () => {
 
   let changes = 0
   const withKubectl: Tool = async (pools, name, answered) => {
-    const confirmation = answered ? { 'ferrule.dev/change': `change-${++changes}` } : {}
+    // The removal of this annotation marks a rollback of several objects, in which pools may overlap for a moment. So an
+    // invalid edit keeps it. All others may remove it, which must confirm no loss.
+    const stored = (await read(`${POOLS_PATH}/${name}`)).metadata.annotations?.[CHANGE]
+    const kept = losersOf(pools, held) ? undefined : stored
+    const value = answered ? `change-${++changes}` : kept
+    const confirmation = value ? { [CHANGE]: value } : {}
     const file = folder.path('pool.json')
     folder.write('pool.json', JSON.stringify(poolOf(pools, name, confirmation)))
     const args = random.oneOf([
