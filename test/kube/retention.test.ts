@@ -112,7 +112,7 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     },
   )
 
-  step('an idle controller writes to the pool only when the entries expire', async () => {
+  step('an idle controller writes to the pool only when retainFor ends', async () => {
     const renewal = () =>
       server.kubectl(
         'get',
@@ -140,10 +140,14 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     assert.equal(await patches(), before)
     const age = Math.ceil((Date.now() - Date.parse(retained.at(-1)!.since)) / 1000)
     await server.apply(poolText(`${age + 5}s`))
-    await retains(0)
+    // The entries stay for a day, but a full pool would give their addresses out.
+    await eventually(
+      async () => assert.equal((await pool()).status.availableIPv4, 2048 - 1000),
+      PATIENCE_MS,
+    )
     assert.ok(
       (await patches()) - before <= seconds.size,
-      'at most one write for each second in which entries expire',
+      'at most one write for each second in which retainFor ends',
     )
   })
 
