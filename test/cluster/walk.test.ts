@@ -53,11 +53,12 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     assert.match(shown, /Protocol: +bgp/)
     for (const range of addresses) assert.ok(shown.includes(range), shown)
     // The controller may receive a new Service before the older pool, and then writes a warning. This first Service
-    // takes that risk, because later tests compare the events of their Services word for word.
-    await shop.apply('first')
-    await shop.shows('first', '203.0.113.1')
+    // takes that risk, because later tests compare the events of their Services word for word. The next one has its
+    // name, and so gets its address.
+    await shop.apply('any')
+    await shop.shows('any', '203.0.113.1')
     await announcedBy('203.0.113.1')
-    await shop.kubectl('delete service first')
+    await shop.kubectl('delete service any')
     await announcedBy('203.0.113.1', [])
   })
 
@@ -287,7 +288,8 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
         availableIPv6: 0,
       })
       assert.deepEqual(reserved, four(2, 14))
-      assert.deepEqual(gold, four(0, 8))
+      const retained = [{ address: '198.51.100.32', namespace: SHOP, serviceName: 'choosy' }]
+      assert.partialDeepStrictEqual(gold, { ...four(0, 8), retained })
       assert.deepEqual(combined, { ...four(2, 6), assignedIPv6: 3, availableIPv6: 253 })
     })
   })
