@@ -255,6 +255,22 @@ test('an edit of nodeNetwork is rejected if the pool would follow it to another 
   assert.equal((await edit('eht0')).allowed, true)
 })
 
+test('an edit of nodeNetwork is rejected if its new range attracts a Service by externalIPs', async () => {
+  const spec = { addresses: ['10.9.0.0/29'], acceptExternalIPs: true }
+  const networks = [{ interface: 'eth0', network: '10.1.0.0/24' }]
+  await using review = await openReview(({ put }) => {
+    put('IPAddressPool', 'home', { spec })
+    for (const node of ['n1', 'n2']) put('ConfigurationState', node, { status: { node, networks } })
+    put('Service', 'blog', {
+      spec: { type: 'LoadBalancer', clusterIPs: ['10.96.0.9'], externalIPs: ['10.1.0.9'] },
+      status: { loadBalancer: { ingress: [{ ip: '198.51.100.77' }] } },
+    })
+  })
+  const oldObject = review.stored('IPAddressPool', 'home')
+  const object = { ...oldObject, spec: { ...spec, nodeNetwork: { hosts: ['0.0.0.8/29'] } } }
+  assert.match((await review.send({ object, oldObject })).status?.message ?? '', /default\/blog/)
+})
+
 test('an edit of a deprecated AddressPool is rejected, too', async () => {
   const spec = { protocol: 'layer2', ...SECOND }
   await using review = await openReview(({ put }) => {

@@ -9,7 +9,6 @@ import { extraClassOf } from '../config/world.ts'
 import { decisionAt } from '../ipam/decision.ts'
 import { indexPools, poolHolding } from '../ipam/pool-index.ts'
 import { heldAddresses } from '../ipam/request.ts'
-import { parseAddress } from '../net/address.ts'
 import { countedNoun, someNames } from '../program/words.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 import { EFFECT_WORDS, printLossReason } from '../reconciler/prediction/effect-words.ts'
@@ -43,13 +42,8 @@ export function changeOfWorld(
   const reservations = pools.flatMap((pool) => pool.reservations ?? [])
   const namespaces = new Set<string | undefined>(reservations.map(({ namespace }) => namespace))
   const classes = new Set<string | undefined>(pools.flatMap((pool) => pool.extraClasses ?? []))
-  const accepting = indexPools(
-    after.config.pools.filter((pool) => pool.acceptExternalIPs && names.has(pool.name)),
-  )
-  const isAccepted = (text: string) => {
-    const address = parseAddress(text)
-    return address && poolHolding(accepting, address)
-  }
+  // Not by address, because a pool with `nodeNetwork` may get its ranges only after the write.
+  const acceptsExternalIPs = pools.some((pool) => pool.acceptExternalIPs)
   const hasLocalSharing = pools.some((pool) => pool.localSharing)
   const waitsToShare = ({ metadata: { annotations } }: Service) =>
     !(ALLOCATED_FROM_POOL in annotations) && userAnnotation(annotations, ALLOW_SHARED_IP)
@@ -62,7 +56,7 @@ export function changeOfWorld(
     namespaces.has(service.metadata.namespace) ||
     classes.has(extraClassOf(world.lbClass, service)) ||
     (hasLocalSharing && waitsToShare(service)) ||
-    service.spec.externalIPs?.some(isAccepted) ||
+    (acceptsExternalIPs && Boolean(service.spec.externalIPs?.length)) ||
     (pools.length > 0 && lacksFamily(service)) ||
     heldAddresses(service).some((address) => poolHolding(holding, address))
   const services = new Map(world.services.entries().filter(([, service]) => isConcerned(service)))
