@@ -17,7 +17,7 @@ export interface ForeignAddress {
   readonly cause?: AddressCause
 }
 
-/** What a speaker reports about the network of its node. */
+/** A speaker reports these facts about the network of its node. */
 export interface ReportedLan {
   readonly subnets?: readonly string[] | undefined
   readonly gateways?: readonly string[] | undefined

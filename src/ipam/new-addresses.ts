@@ -21,7 +21,7 @@ import type { StatusChanges } from './status-changes.ts'
 
 type Machine = Pick<ReportedConflict, 'mac' | 'answersOn'>
 
-/** What the controller has learned about the addresses that are on trial. */
+/** The controller has learned these facts about the addresses that are on trial. */
 export interface TrialEvidence {
   /** By address: a machine to which a node leaves it. */
   readonly machines: ReadonlyMap<string, Machine>

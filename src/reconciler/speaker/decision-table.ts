@@ -22,7 +22,7 @@ export interface ServiceInput<Extra = never> {
   readonly extra?: Extra | undefined
 }
 
-/** What the other Services of its address mean for a Service, in one protocol. See `shared-nodes.ts`. */
+/** The effect of the other Services of an address on one Service, in one protocol. See `shared-nodes.ts`. */
 export interface SharedPlace {
   /** No node announces the Service. */
   readonly bar?: SharingBar
