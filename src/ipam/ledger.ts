@@ -195,6 +195,8 @@ export function undoClaims(ledger: AddressLedger, kept = 0): void {
 /** `undoClaims` leaves all claims up to now as they are. */
 export function keepClaims(ledger: AddressLedger): void {
   ledger.recent.length = 0
+  // The sort below may put a new address before a cursor.
+  ledger.listCursors.clear()
   // Addresses are shared in the order of the Services' names, whenever each of them was claimed.
   for (const list of ledger.shared.values()) {
     list.sort((a, b) => compareText(a.users[0]!.key, b.users[0]!.key))
@@ -258,31 +260,48 @@ export function findShared(
   if (terms.sharing === '') return undefined
   const group = sharingGroup(pool.name, family, terms)
   const list = ledger.shared.get(group) ?? []
-  // Each of thousands of Services may pass thousands of addresses, so the cheap questions come first.
-  const mayFit = (used: UsedAddress) => {
+  const servesSamePods = (used: UsedAddress) => {
     const { namespace, backend } = used.users[0]!.terms
     if (!crossesNamespaces && namespace !== terms.namespace) return false
-    if (!used.takesAnyBackend && backend !== terms.backend) return false
-    const { byPort } = sharersOf(used)
-    return !terms.ports.some((port) => byPort.has(port))
+    return used.takesAnyBackend || backend === terms.backend
   }
+  const hasFree = (ports: readonly string[]) => (used: UsedAddress) =>
+    servesSamePods(used) && !ports.some((port) => sharersOf(used).byPort.has(port))
+  const hasAllPortsFree = hasFree(terms.ports)
   const isOpen = (used: UsedAddress) =>
-    mayFit(used) &&
+    hasAllPortsFree(used) &&
     (crossesNamespaces || !userOfOtherNamespace(ledger, used.address, user)) &&
     !findConflict(ledger, used.address, user) &&
     (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
-  const search = `${group}${printSharingTerms(terms)} ${terms.namespace} ${crossesNamespaces}`
-  return list[advance(ledger, search, list, isOpen)]?.address
+  // Thousands of Services may differ in their ports, and have only port 80 in common. Each of them would pass all addresses of
+  // the others. So the search skips the addresses on which an earlier one has found that port in use.
+  const ofPods = `${group} ${terms.namespace} ${crossesNamespaces} ${terms.backend}`
+  let from = advance(ledger, { search: ofPods, list }, servesSamePods)
+  if (from === list.length) return undefined
+  const { byPort } = sharersOf(list[from]!)
+  for (const port of terms.ports.filter((port) => byPort.has(port))) {
+    const search = `${port} ${ofPods}`
+    from = Math.max(from, advance(ledger, { search, list }, hasFree([port])))
+  }
+  const search = `${printSharingTerms(terms)} ${ofPods}`
+  return list[advance(ledger, { search, list, from }, isOpen)]?.address
+}
+
+interface ListSearch<Item> {
+  /** Names the list and the question. */
+  readonly search: string
+  readonly list: readonly Item[]
+  /** No item before this place is open. */
+  readonly from?: number
 }
 
 /** The place of the first item that is open. Items before the last such place are still closed. */
 function advance<Item>(
   { listCursors }: AddressLedger,
-  search: string,
-  list: readonly Item[],
+  { search, list, from = 0 }: ListSearch<Item>,
   isOpen: (item: Item) => boolean,
 ): number {
-  let at = listCursors.get(search) ?? 0
+  let at = Math.max(from, listCursors.get(search) ?? 0)
   while (at < list.length && !isOpen(list[at]!)) at++
   listCursors.set(search, at)
   return at
@@ -320,12 +339,12 @@ export function findSharingConflict(
 /** The first `count` unused addresses of a list of lost ones. `search` names the list. */
 export function findUnused(
   ledger: AddressLedger,
-  { search, list }: { readonly search: string; readonly list: readonly Address[] },
+  { search, list }: ListSearch<Address>,
   count: number,
 ): Address[] {
   const isUnused = (at: Address) => !isInUse(ledger, at)
   const found: Address[] = []
-  for (let at = advance(ledger, search, list, isUnused); at < list.length; at++) {
+  for (let at = advance(ledger, { search, list }, isUnused); at < list.length; at++) {
     if (isUnused(list[at]!) && found.push(list[at]!) === count) break
   }
   return found
