@@ -80,11 +80,15 @@ const TO_CONFIRM = `To confirm this one change, give the annotation ${CHANGE} a 
 /** Undefined if every Service keeps its addresses. Asks only the controller's plan, so it needs no request and no deadline. */
 export function objectionTo({ before, after }: WorldChange, sender: Sender): string | undefined {
   const planned = planController(after).decisions
+  const keeps = (key: string, address: string) =>
+    decisionAt(planned, key)?.addresses.includes(address)
+  const keepsAll = ([key, service]: [string, Service]) =>
+    heldAddresses(service).every(({ text }) => keeps(key, text))
+  if (after.services.entries().every(keepsAll)) return undefined
   // A Service may be losing an address already, or may not have received it yet. This write is not the cause then.
-  const losers = planController(before).decisions.filter(({ key, addresses, fresh }) => {
-    const kept = decisionAt(planned, key)?.addresses ?? []
-    return addresses.some((address) => !fresh.includes(address) && !kept.includes(address))
-  })
+  const losers = planController(before).decisions.filter(({ key, addresses, fresh }) =>
+    addresses.some((address) => !fresh.includes(address) && !keeps(key, address)),
+  )
   if (losers.length === 0) return undefined
   const services = losers.map(({ key }) => key)
   return `${printServices(services, `would ${EFFECT_WORDS.losesAddress}`, sender)}. ${TO_CONFIRM}`
