@@ -26,6 +26,7 @@ import {
   withRejection,
   withWarnings,
 } from '../webhook/review.ts'
+import type { ReviewRequest } from '../webhook/server.ts'
 import { listSpeakerReports } from './speaker-reports.ts'
 
 export interface LossReviewOptions {
@@ -54,10 +55,10 @@ export class LossReview {
     this.#options = options
   }
 
-  /** `allowed` is the answer of the rules to the request `body`. `ageMs` returns the time since that arrived. */
+  /** `allowed` is the answer of the rules to the request. */
   async review(
     allowed: AdmissionReview,
-    { body, ageMs }: { readonly body: unknown; readonly ageMs: () => number },
+    { body, ageMs }: Pick<ReviewRequest, 'body' | 'ageMs'>,
     context: AdmissionContext,
   ): Promise<AdmissionReview> {
     try {

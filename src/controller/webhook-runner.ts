@@ -8,8 +8,9 @@ import { Loop } from '../tasks/loop.ts'
 import type { ServingCertificate } from '../webhook/certs.ts'
 import { convert } from '../webhook/convert.ts'
 import { GrammarReview } from '../webhook/grammar-review.ts'
-import type { AdmissionContext } from '../webhook/review.ts'
+import { type AdmissionContext, uidOfObjectIn } from '../webhook/review.ts'
 import { openWebhook, type Webhook } from '../webhook/server.ts'
+import { KnownSenders, withoutStoredNames } from '../webhook/strangers.ts'
 import type { TlsSettings } from '../webhook/tls-settings.ts'
 import { LossReview } from './loss-review.ts'
 import {
@@ -148,14 +149,22 @@ export class WebhookRunner implements AsyncDisposable {
     const { host, port, tls, frrImage = '' } = settings
     const grammar = new GrammarReview(frrImage)
     const losses = new LossReview(this.#options)
+    const senders = new KnownSenders()
     const webhook = await openWebhook(
       { host, port, tls, certificate },
       {
-        async review(body, ageMs) {
+        async review(request) {
+          const { body, sender } = request
           const context = admissionContext()
-          const review = await grammar.review(body, context)
-          if ('rejected' in review || !review.response.allowed) return review
-          return await losses.review(review, { body, ageMs }, context)
+          const { objects, hidesNames } = context
+          const ofRules = await grammar.review(body, context)
+          if ('rejected' in ofRules) return ofRules
+          const review = ofRules.response.allowed
+            ? await losses.review(ofRules, request, context)
+            : ofRules
+          senders.note(sender, uidOfObjectIn(body))
+          if (!hidesNames || senders.has(sender, objects)) return review
+          return withoutStoredNames(review, { request: JSON.stringify(body), objects })
         },
         convert,
         onError: (error) =>

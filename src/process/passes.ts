@@ -176,7 +176,8 @@ export class Passes implements Disposable {
 
   /** The configuration at the last look. An admission request must not wait for a pass. */
   admissionContext() {
-    return { ...this.#snapshot.admissionContext(), world: this.#world }
+    const hidesNames = this.#snapshot.secretNamed(HIDE_NAMES_SECRET) !== undefined
+    return { ...this.#snapshot.admissionContext(), world: this.#world, hidesNames }
   }
 
   #unready(serving?: SideServer): string | undefined {

@@ -40,7 +40,7 @@ function open(requestMs?: number): Promise<Webhook> {
   const tls = { minVersion: 'TLSv1.3' } as const
   const options = { host: '127.0.0.1', port: 0, tls, certificate }
   return openWebhook(requestMs === undefined ? options : { ...options, requestMs }, {
-    review: (body) =>
+    review: ({ body }) =>
       reviewWrite(body, { objects: { problems: [] } } as unknown as AdmissionContext),
     convert,
     onError: (error) => failures.push(error),

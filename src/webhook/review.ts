@@ -51,6 +51,8 @@ export interface AdmissionContext {
   readonly accepted?: Accepted | undefined
   /** For the Services that a write would take down. */
   readonly world?: World | undefined
+  /** True in a new installation: strangers learn no names of stored objects. */
+  readonly hidesNames?: boolean
 }
 
 const Kind = z.looseObject({ group: z.string(), version: z.string(), kind: z.string() })
@@ -108,6 +110,12 @@ export function newTextIn(body: unknown, objects: ConfigObjects): WrittenText | 
   if (!parsed || 'problems' in parsed) return undefined
   const FRRConfiguration = [parsed.object as FrrConfiguration]
   return writtenTexts({ ...objects, ConfigMap: [], FRRConfiguration })[0]
+}
+
+/** Takes a body that `reviewWrite` has answered. */
+export function uidOfObjectIn(body: unknown): string | undefined {
+  const { object, oldObject } = Review.parse(body).request
+  return metadataOf(oldObject ?? object).uid
 }
 
 const rawConfigOf = (object: Request['object']): unknown =>

@@ -27,7 +27,7 @@ const STRANGER = servingWith(renewCertificates(now, NOTHING, NAME))
 
 const failures: unknown[] = []
 const HANDLERS: WebhookHandlers = {
-  review: (body) => {
+  review: ({ body }) => {
     if (body === 'broken') throw new Error('broken')
     return body === 'bad' ? { rejected: 'this is bad' } : { reviewed: body }
   },

@@ -15,12 +15,16 @@ import { HeldBytes } from './held-bytes.ts'
 import type { TlsSettings } from './tls-settings.ts'
 import { Turns } from './turns.ts'
 
+export interface ReviewRequest {
+  readonly body: unknown
+  /** The IP address of the client. */
+  readonly sender: string
+  /** Returns the time since the request arrived. */
+  readonly ageMs: () => number
+}
+
 export interface WebhookHandlers {
-  /** `ageMs` returns the time since the request arrived. */
-  readonly review: (
-    body: unknown,
-    ageMs: () => number,
-  ) => object | BadRequest | Promise<object | BadRequest>
+  readonly review: (request: ReviewRequest) => object | BadRequest | Promise<object | BadRequest>
   readonly convert: (body: unknown) => object | BadRequest
   /** A handler threw, which is a bug in Ferrule. The API server gets status 500. */
   readonly onError: (error: unknown) => void
@@ -215,12 +219,15 @@ async function answer(
   const limits = isConvert ? CONVERT : REVIEW
   const body = await bodyOf(request, limits.bytes, held)
   if (!body) return { status: 413, text: 'the body is too long\n', close: true }
-  await turns.next(request.socket.remoteAddress ?? '')
+  const sender = request.socket.remoteAddress ?? ''
+  await turns.next(sender)
   if (request.socket.destroyed) return undefined
   if (valuesIn(body) > limits.values) return { status: 413, text: 'the body has too many values\n' }
   const value = parseJson(body.toString())
   if (value === undefined) return { status: 400, text: 'the body is not JSON\n' }
-  const result = isConvert ? handlers.convert(value) : await handlers.review(value, ageMs)
+  const result = isConvert
+    ? handlers.convert(value)
+    : await handlers.review({ body: value, sender, ageMs })
   if ('rejected' in result) return { status: 400, text: `${result.rejected}\n` }
   return { status: 200, type: 'application/json', text: JSON.stringify(result) }
 }

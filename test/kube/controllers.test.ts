@@ -2,8 +2,10 @@
 // webhook. When the leader ends, or is killed while it handles many Services, every Service keeps its own address.
 
 import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
+import { execa } from 'execa'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { story } from '../support/harness/story.ts'
@@ -111,6 +113,35 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
       assert.notEqual(bundles[0], '')
       assert.equal(await get('crd', 'bgppeers.metallb.io', bundle), bundles[0])
     }, TAKEOVER_MS)
+  })
+
+  step('the webhook names other objects only to an address that has created one', async () => {
+    const port = webhookPorts.get(await leader())!
+    await controllers.callAt(port)
+    const poolOf = (name: string, range: string) => ({
+      apiVersion: 'metallb.io/v1beta1',
+      kind: 'IPAddressPool',
+      metadata: { name, namespace: 'metallb-system' },
+      spec: { addresses: [range], autoAssign: false },
+    })
+    const overlapping = poolOf('second', '203.0.113.0/25')
+    await server.apply(JSON.stringify(poolOf('payroll', '203.0.113.0/24')))
+    await eventually(() =>
+      assert.rejects(
+        server.apply(JSON.stringify(overlapping), '--dry-run=server'),
+        /"203.0.113.0\/24" of pool "payroll"/,
+      ),
+    )
+    const kind = { group: 'metallb.io', version: 'v1beta1', kind: 'IPAddressPool' }
+    const object = { ...overlapping, metadata: { ...overlapping.metadata, uid: randomUUID() } }
+    const request = { uid: '1', kind, namespace: 'metallb-system', operation: 'CREATE', object }
+    const forged = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
+    const url = `https://127.0.0.1:${port}/validate-metallb-io-v1beta1-ipaddresspool`
+    const asStranger = ['-sk', '--interface', '127.0.0.9', '--json', JSON.stringify(forged), url]
+    const { response } = JSON.parse((await execa('curl', asStranger)).stdout)
+    assert.match(response.status.message, /"203.0.113.0\/24" of pool "\*\*\*"/)
+    assert.doesNotMatch(JSON.stringify(response), /payroll/)
+    await server.kubectl('delete', '-n', 'metallb-system', 'ipaddresspool', 'payroll')
   })
 
   step('the stand-by rejects a mistyped range until the write confirms it', async () => {

@@ -61,7 +61,7 @@ export async function openAdmission(
       },
     },
     {
-      review: (body) => reviewWrite(body, readWorld()),
+      review: ({ body }) => reviewWrite(body, readWorld()),
       convert,
       onError: (error) => failures.push(error),
     },

@@ -39,7 +39,7 @@ const webhook = await openWebhook(
     tls: { minVersion: 'TLSv1.3' },
     certificate: { certificate: made['tls.crt'], key: made['tls.key'] },
   },
-  { review: (body) => reviewWrite(body, snapshot.admissionContext()), convert, onError },
+  { review: ({ body }) => reviewWrite(body, snapshot.admissionContext()), convert, onError },
 )
 const routes = componentRoutes({
   metrics: new Metrics({ controller: true, speaker: true }),
