@@ -29,15 +29,15 @@ export function rivalIn(
     .at(-1)?.manager
 }
 
-/** Ferrule asks for no deeper field than a CRD's `spec.conversion.webhook.clientConfig.caBundle`. */
-const DEPTH_MAX = 5
+/** Reaches `status.loadBalancer.ingress`. One level more would visit each port of a Service. */
+const USUAL_DEPTH = 3
 
 /**
  * The program has written the field of this name. Anybody who may write an object can also write its `managedFields`, with
  * so many levels that a search without a limit overflows the stack.
  */
 export const hasWritten =
-  (field: string, depth: number = DEPTH_MAX) =>
+  (field: string, depth: number = USUAL_DEPTH) =>
   ({ fieldsV1 = {} }: FieldsOfWriter): boolean =>
     field in fieldsV1 ||
     (depth > 1 &&

@@ -54,7 +54,8 @@ export class WebhookTrust implements AsyncDisposable {
   readonly #watching: Promise<unknown>
   /** The caBundles of each object, by name. Missing until the object was read. */
   readonly #bundles = new Map<string, readonly string[]>()
-  readonly #corrections = new Corrections(hasWritten('f:caBundle'))
+  /** In a CRD, the field is `spec.conversion.webhook.clientConfig.caBundle`. */
+  readonly #corrections = new Corrections(hasWritten('f:caBundle', 5))
 
   constructor(options: WebhookTrustOptions) {
     this.#options = options

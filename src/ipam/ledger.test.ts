@@ -15,7 +15,7 @@ const userOf = (name: string, ports: number[], more = {}): AddressUser => ({
     sharing: 'key',
     namespace: 'shop',
     backend: '',
-    ports: [...new Set(ports.map((port) => `TCP/${port}`))].sort(),
+    ports: ports.toSorted((a, b) => a - b),
     ...more,
   },
 })
@@ -34,7 +34,7 @@ test('a drawn Service joins the first address that fits', () => {
   const { whole } = seededRandom(1)
   const below = (count: number) => whole(0, count - 1)
   const users = Array.from({ length: 400 }, (_, at) =>
-    userOf(`s${at}`, [below(4), below(12), below(12)].slice(below(3)), {
+    userOf(`s${at}`, [10 + below(4), 10 + below(20), 10 + below(20)].slice(below(3)), {
       namespace: `team${below(2)}`,
       backend: `local:${below(2)}`,
     }),

@@ -8,6 +8,7 @@ import { type Address, addressOf, type Family, isBuggy } from '../net/address.ts
 import { lastBits } from '../net/prefix.ts'
 import type { SetAside } from './set-aside.ts'
 import {
+  type PortCode,
   printSharingTerms,
   type SharingObstacle,
   type SharingTerms,
@@ -32,7 +33,7 @@ interface UsedAddress {
 
 /** Thousands of Services may share an address. With these tables, a question about it need not visit each of them. */
 interface Sharers {
-  readonly byPort: Map<string, AddressUser>
+  readonly byPort: Map<PortCode, AddressUser>
   /** The first user of each namespace, by name. */
   readonly byNamespace: Map<string, AddressUser>
 }
@@ -131,9 +132,12 @@ export function findConflict(
   return undefined
 }
 
+/** It takes less time to compare a Service with each of these than to build the tables. */
+const FEW_USERS = 8
+
 /** The users of one namespace have equal terms except for their ports. Only the last ones may differ, in a grace period. */
 function rivalsOf(used: UsedAddress, { ports }: SharingTerms): AddressUser[] {
-  if (used.users.length === 1) return [...used.users]
+  if (used.users.length <= FEW_USERS) return [...used.users]
   const { byPort, byNamespace } = sharersOf(used)
   const ofPorts = ports.flatMap((port) => byPort.get(port) ?? [])
   return [...new Set([...byNamespace.values(), used.users.at(-1)!, ...ofPorts])]
@@ -265,7 +269,7 @@ export function findShared(
     if (!crossesNamespaces && namespace !== terms.namespace) return false
     return used.takesAnyBackend || backend === terms.backend
   }
-  const hasFree = (ports: readonly string[]) => (used: UsedAddress) =>
+  const hasFree = (ports: readonly PortCode[]) => (used: UsedAddress) =>
     servesSamePods(used) && !ports.some((port) => sharersOf(used).byPort.has(port))
   const hasAllPortsFree = hasFree(terms.ports)
   const isOpen = (used: UsedAddress) =>
@@ -315,7 +319,8 @@ export function userOfOtherNamespace(
 ): AddressUser | undefined {
   const used = ledger[family].get(bits)
   if (!used) return undefined
-  const users = used.users.length === 1 ? used.users : [...sharersOf(used).byNamespace.values()]
+  const users =
+    used.users.length <= FEW_USERS ? used.users : [...sharersOf(used).byNamespace.values()]
   return users.filter((user) => user.terms.namespace !== terms.namespace).sort(byKey)[0]
 }
 

@@ -4,8 +4,6 @@ import { hash } from 'node:crypto'
 import { ALLOW_SHARED_IP, userAnnotation } from '../api/annotations.ts'
 import { isLocalOnly, type Service } from '../api/core.ts'
 import { selectorOfLabels } from '../api/fields/selector.ts'
-import { placeOf } from '../config/incremental/sorted-lists.ts'
-import { compareText } from '../config/problem.ts'
 
 export interface SharingTerms {
   /** The value of the annotation `allow-shared-ip`; empty: the Service shares with no other. */
@@ -17,22 +15,33 @@ export interface SharingTerms {
    * node serves every Service, and this is empty.
    */
   readonly backend: string
-  /** Such as `TCP/80`; sorted, without duplicates. */
-  readonly ports: readonly string[]
+  /** Sorted. */
+  readonly ports: readonly PortCode[]
 }
+
+/** A port with its protocol. A Service may have thousands, and numbers are many times quicker to sort and compare than texts. */
+export type PortCode = number
+
+/** The API server accepts no others. */
+const PROTOCOLS = ['TCP', 'UDP', 'SCTP']
+
+const codeOf = ({ protocol, port }: Service['spec']['ports'][number]): PortCode =>
+  4 * port + PROTOCOLS.indexOf(protocol) + 1
+
+const printPort = (code: PortCode): string =>
+  `${PROTOCOLS[(code % 4) - 1] ?? 'unknown'}/${Math.floor(code / 4)}`
 
 export const sharingKeyOf = ({ metadata }: Service): string =>
   userAnnotation(metadata.annotations, ALLOW_SHARED_IP) ?? ''
 
 export function sharingTermsOf(service: Service): SharingTerms {
   const { metadata, spec } = service
-  const ports = spec.ports.map(({ protocol, port }) => `${protocol}/${port}`)
   return {
     sharing: sharingKeyOf(service),
     namespace: metadata.namespace ?? '',
     // A Service without a selector has unknown endpoints, so it must not match the empty text of Cluster.
     backend: isLocalOnly(spec) ? `local:${selectorOfLabels(spec.selector).text}` : '',
-    ports: [...new Set(ports)].sort(),
+    ports: spec.ports.map(codeOf).sort((a, b) => a - b),
   }
 }
 
@@ -58,15 +67,20 @@ export function whyNotShared(
   const whyNoKey = whyKeysDiffer(a.sharing, b.sharing)
   const whyOtherPods = whyPodsDiffer(a, b, rules)
   if (!whyNoKey && !whyOtherPods && port === undefined) return undefined
-  const why = [port && `both use port ${port}`, whyOtherPods, whyNoKey]
+  const why = [port && `both use port ${printPort(port)}`, whyOtherPods, whyNoKey]
   const because = whyNoKey ? 'addressInUse' : port ? 'sharedPortInUse' : 'sharedPolicyDiffers'
   return { because, why: why.filter(Boolean).join(', and ') }
 }
 
-/** A Service may have thousands of ports, so this looks up those of the shorter list in the longer one. */
-function commonPort(a: readonly string[], b: readonly string[]): string | undefined {
-  if (a.length > b.length) return commonPort(b, a)
-  return a.find((port) => b[placeOf(port, b, compareText)] === port)
+/** The lowest one. It reads both lists once, side by side. */
+function commonPort(a: readonly PortCode[], b: readonly PortCode[]): PortCode | undefined {
+  let [inA, inB] = [0, 0]
+  while (inA < a.length && inB < b.length) {
+    if (a[inA] === b[inB]) return a[inA]
+    if (a[inA]! < b[inB]!) inA++
+    else inB++
+  }
+  return undefined
 }
 
 function whyPodsDiffer(a: SharingTerms, b: SharingTerms, rules: SharingRules): string | undefined {
@@ -83,11 +97,12 @@ function whyKeysDiffer(a: string, b: string): string | undefined {
 }
 
 const PRINTED_PORTS_MAX = 100
-const DIGESTS = new WeakMap<readonly string[], string>()
+const DIGESTS = new WeakMap<readonly PortCode[], string>()
 
 /** Equal for equal terms of one namespace, and short however many ports they have. */
 export function printSharingTerms({ sharing, backend, ports }: SharingTerms): string {
-  if (ports.length <= PRINTED_PORTS_MAX) return JSON.stringify([sharing, backend, ports])
+  if (ports.length <= PRINTED_PORTS_MAX)
+    return JSON.stringify([sharing, backend, ports.map(printPort).sort()])
   const digest = DIGESTS.getOrInsertComputed(ports, () => hash('sha256', ports.join()))
   return JSON.stringify([sharing, backend, digest])
 }
