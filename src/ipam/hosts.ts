@@ -56,7 +56,9 @@ export function recordHosts(
     const users = usersOf(table.ledger, at).map(({ key }) => {
       const serviceCase = table.caseOf(key)!
       const had = decisionAt(previous, key)?.addresses ?? statusAddresses(serviceCase.service)
-      const order = `${had.includes(at.text) ? 0 : 1} ${seniorityOf(serviceCase)} ${key}`
+      // A Service may get its lost address back in the pass in which an older stranger joins it. So the Services that are new
+      // at the address stay in the order of their claims.
+      const order = had.includes(at.text) ? `0 ${seniorityOf(serviceCase)} ${key}` : '1'
       return { order, namespace: serviceCase.request.namespace }
     })
     users.sort((a, b) => compareText(a.order, b.order))

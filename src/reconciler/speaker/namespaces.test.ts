@@ -112,7 +112,7 @@ class Round {
   readonly #services = new Map<string, TenantService>()
   /** The Services whose status another program has written. */
   readonly #foreign = new Set<string>()
-  /** By address: the namespaces that have it, in the order of their arrival. */
+  /** By address: the namespaces that have it, in the order of their arrival. An unused address keeps its last ones, which may return. */
   readonly #arrivals = new Map<string, string[]>()
 
   constructor(setUp: SetUp, pair: readonly (readonly string[])[]) {
@@ -198,8 +198,6 @@ class Round {
     const addresses = this.#cluster.addresses()
     const all = [...addresses].flatMap(([key, own]) => own.map((address) => ({ key, address })))
     const holders = Map.groupBy(all, ({ address }) => address)
-    for (const address of this.#arrivals.keys())
-      if (!holders.has(address)) this.#arrivals.delete(address)
     const sharersAt = (address: string) =>
       holders
         .get(address)!
@@ -320,3 +318,24 @@ test('no namespace takes the address or the traffic of another', async (t) => {
   assert.ok(counts.guests > numRuns, 'the rounds have guests')
   assert.ok(counts.joinedHosts < counts.besideGuests / 3, 'the judge excuses few addresses')
 })
+
+for (const [how, hosts] of [
+  ['by itself', null],
+  ['by its name', [1, 0]],
+] as const) {
+  test(`a Service that gets its address back ${how} comes before a stranger who has waited for it`, () => {
+    const spec = { sharing: 'k', app: 'nginx', isLocal: true, families: [4], tier: 'gold' } as const
+    const step = { action: 'apply', name: 'a', field: 'port', controller: 'up' } as const
+    const owner: Step = {
+      ...step,
+      namespace: 'shop',
+      pods: ['n1'],
+      spec: { ...spec, port: 1, hosts: [1, 0] },
+    }
+    const round = new Round({ localSharing: true, ads: AD_SETS[0]! }, [])
+    round.play(owner)
+    round.play({ ...owner, action: 'delete' })
+    round.play({ ...owner, namespace: 'lab', pods: ['n2'], spec: { ...owner.spec, port: 2 } })
+    round.play({ ...owner, spec: { ...owner.spec, hosts: hosts && [...hosts] } })
+  })
+}
