@@ -112,8 +112,10 @@ class Round {
   readonly #services = new Map<string, TenantService>()
   /** The Services whose status another program has written. */
   readonly #foreign = new Set<string>()
-  /** By address: the namespaces that have it, in the order of their arrival. An unused address keeps its last ones, which may return. */
+  /** By address: the namespaces that have it, in the order of their arrival. */
   readonly #arrivals = new Map<string, string[]>()
+  /** By the key of a Service, also of a deleted one: the last addresses that it had. */
+  readonly #last = new Map<string, string[]>()
 
   constructor(setUp: SetUp, pair: readonly (readonly string[])[]) {
     this.#setUp = setUp
@@ -198,6 +200,8 @@ class Round {
     const addresses = this.#cluster.addresses()
     const all = [...addresses].flatMap(([key, own]) => own.map((address) => ({ key, address })))
     const holders = Map.groupBy(all, ({ address }) => address)
+    for (const address of this.#arrivals.keys())
+      if (!holders.has(address)) this.#arrivals.delete(address)
     const sharersAt = (address: string) =>
       holders
         .get(address)!
@@ -206,8 +210,13 @@ class Round {
     for (const address of holders.keys()) {
       const present = new Set(sharersAt(address).map(({ namespace }) => namespace))
       const staying = this.#arrivals.get(address)?.filter((it) => present.has(it)) ?? []
-      this.#arrivals.set(address, [...new Set([...staying, ...present])])
+      // Of two namespaces that arrive together, the one whose Service gets the address back is first.
+      const returning = sharersAt(address)
+        .filter((sharer) => this.#last.get(keyOf(sharer))?.includes(address))
+        .map(({ namespace }) => namespace)
+      this.#arrivals.set(address, [...new Set([...staying, ...returning, ...present])])
     }
+    for (const [key, own] of addresses) if (own.length > 0) this.#last.set(key, own)
     for (const address of holders.keys()) {
       const answering = answeringIn(plans, address)
       assert.ok(answering.length <= 1, `${answering} answer for ${address}`)
