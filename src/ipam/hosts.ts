@@ -52,14 +52,20 @@ export function recordHosts(
         shared.getOrInsert(decision.pool, new Map()).set(at.text, at)
     }
   }
+  let lastUses: ReadonlySet<string> | undefined
+  const orderOf = (serviceCase: ServiceCase, { text }: Address): string => {
+    const { key, namespace } = serviceCase.request
+    const had = decisionAt(previous, key)?.addresses ?? statusAddresses(serviceCase.service)
+    if (had.includes(text)) return `0 ${seniorityOf(serviceCase)} ${key}`
+    // A namespace may replace its Service by another one, and keeps its place then. All other newcomers stay in the order of
+    // their claims, in which a Service that gets its lost address back comes before an older stranger who has waited for it.
+    lastUses ??= usesIn(previous)
+    return lastUses.has(`${namespace} ${text}`) ? '1' : '2'
+  }
   const record = (at: Address, known: readonly string[] = []): AddressHosts => {
     const users = usersOf(table.ledger, at).map(({ key }) => {
       const serviceCase = table.caseOf(key)!
-      const had = decisionAt(previous, key)?.addresses ?? statusAddresses(serviceCase.service)
-      // A Service may get its lost address back in the pass in which an older stranger joins it. So the Services that are new
-      // at the address stay in the order of their claims.
-      const order = had.includes(at.text) ? `0 ${seniorityOf(serviceCase)} ${key}` : '1'
-      return { order, namespace: serviceCase.request.namespace }
+      return { order: orderOf(serviceCase, at), namespace: serviceCase.request.namespace }
     })
     users.sort((a, b) => compareText(a.order, b.order))
     const present = new Set(users.map(({ namespace }) => namespace))
@@ -80,3 +86,9 @@ export function recordHosts(
   }
   return hosts
 }
+
+/** `NAMESPACE ADDRESS` for each address of each Service. */
+const usesIn = (decisions: readonly ServiceDecision[]): ReadonlySet<string> =>
+  new Set(
+    decisions.flatMap(({ key, addresses }) => addresses.map((at) => `${key.split('/')[0]} ${at}`)),
+  )

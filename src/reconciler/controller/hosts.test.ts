@@ -27,3 +27,17 @@ test('the order of arrival outlasts edits and restarts, and ends with the sharin
   run.delete(web('wiki', 2))
   assert.equal(namespaces(), undefined)
 })
+
+test('a namespace that replaces its Service stays first, although a former guest returns', () => {
+  const withKey = (namespace: string, name: string, created: number, key: string) => {
+    const annotations = { 'metallb.io/allow-shared-ip': key, 'metallb.io/loadBalancerIPs': ADDRESS }
+    return service(name, { ports: [80 + created] }, { namespace, created, annotations })
+  }
+  const blue = withKey('shop', 'blue', 1, 'k')
+  const run = new ControllerRun(pool('lan', ['192.0.2.0/29']), blue)
+  run.apply(withKey('lab', 'web', 2, 'k'))
+  run.apply(withKey('lab', 'web', 2, 'other'))
+  run.apply(withKey('shop', 'green', 3, 'other'))
+  run.delete(blue)
+  assert.deepEqual(run.pool('lan').hosts, [{ address: ADDRESS, namespaces: ['shop', 'lab'] }])
+})

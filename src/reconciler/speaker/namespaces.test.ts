@@ -114,8 +114,6 @@ class Round {
   readonly #foreign = new Set<string>()
   /** By address: the namespaces that have it, in the order of their arrival. */
   readonly #arrivals = new Map<string, string[]>()
-  /** By the key of a Service: its addresses at the last look. */
-  #before: ReadonlyMap<string, string[]> = new Map()
   /** By the key of a Service, also of a deleted one: the last addresses that it had. */
   readonly #last = new Map<string, string[]>()
 
@@ -202,24 +200,22 @@ class Round {
     const addresses = this.#cluster.addresses()
     const all = [...addresses].flatMap(([key, own]) => own.map((address) => ({ key, address })))
     const holders = Map.groupBy(all, ({ address }) => address)
+    for (const address of this.#arrivals.keys())
+      if (!holders.has(address)) this.#arrivals.delete(address)
     const sharersAt = (address: string) =>
       holders
         .get(address)!
         .map(({ key }) => this.#services.get(key)!)
         .sort((a, b) => a.created - b.created)
     for (const address of holders.keys()) {
-      const namespacesIn = (some: ReadonlyMap<string, string[]>) =>
-        sharersAt(address)
-          .filter((sharer) => some.get(keyOf(sharer))?.includes(address))
-          .map(({ namespace }) => namespace)
-      // A namespace keeps its place while one of its Services keeps the address.
-      const keeping = namespacesIn(this.#before)
-      const staying = this.#arrivals.get(address)?.filter((it) => keeping.includes(it)) ?? []
+      const present = new Set(sharersAt(address).map(({ namespace }) => namespace))
+      const staying = this.#arrivals.get(address)?.filter((it) => present.has(it)) ?? []
       // Of two namespaces that arrive together, the one whose Service gets the address back is first.
-      const order = [...staying, ...namespacesIn(this.#last), ...namespacesIn(addresses)]
-      this.#arrivals.set(address, [...new Set(order)])
+      const returning = sharersAt(address)
+        .filter((sharer) => this.#last.get(keyOf(sharer))?.includes(address))
+        .map(({ namespace }) => namespace)
+      this.#arrivals.set(address, [...new Set([...staying, ...returning, ...present])])
     }
-    this.#before = addresses
     for (const [key, own] of addresses) if (own.length > 0) this.#last.set(key, own)
     for (const address of holders.keys()) {
       const answering = answeringIn(plans, address)
