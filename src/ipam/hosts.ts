@@ -6,9 +6,9 @@ import { type Address, compareAddresses, parseAddress } from '../net/address.ts'
 import { decisionAt, type ServiceDecision } from './decision.ts'
 import type { ServiceOutcomes } from './holders.ts'
 import { userOfOtherNamespace, usersOf } from './ledger.ts'
-import { type AddressRequest, statusAddresses } from './request.ts'
+import type { AddressRequest } from './request.ts'
 import { fairShareOf } from './retained-entries.ts'
-import type { ServiceCase } from './service-case.ts'
+import { type ServiceCase, textsOfAddresses } from './service-case.ts'
 import type { ServiceTable } from './service-table.ts'
 
 /** For each host in the status of one pool. */
@@ -55,7 +55,9 @@ export function recordHosts(
   let lastUses: ReadonlySet<string> | undefined
   const orderOf = (serviceCase: ServiceCase, { text }: Address): string => {
     const { key, namespace } = serviceCase.request
-    const had = decisionAt(previous, key)?.addresses ?? statusAddresses(serviceCase.service)
+    const { state } = serviceCase
+    const held = state.kind === 'holder' ? textsOfAddresses(state.addresses) : []
+    const had = decisionAt(previous, key)?.addresses ?? held
     if (had.includes(text)) return `0 ${seniorityOf(serviceCase)} ${key}`
     // A namespace may replace its Service by another one, and keeps its place then. All other newcomers stay in the order of
     // their claims, in which a Service that gets its lost address back comes before an older stranger who has waited for it.

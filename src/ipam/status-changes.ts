@@ -1,8 +1,9 @@
 // Pure. Follows the addresses in the statuses of Services: which ones a Service lost, and which ones appeared although no
 // plan gave them, as after a restore. A Service has not held such an address until the controller accepts it.
+import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import { changedKeys } from '../config/incremental/sorted-map.ts'
-import { hasServedClass, type World } from '../config/world.ts'
+import { hasServedClass, otherStatusWriter, type World } from '../config/world.ts'
 import type { AddressLoss } from './address-state.ts'
 import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
 import { heldAddresses } from './request.ts'
@@ -33,6 +34,7 @@ interface ChangedAddresses {
 export class StatusChanges {
   /** Undefined before the first world, whose statuses count as they are. */
   #services: World['services'] | undefined
+  #lbClass = ''
   readonly #doubts = new Map<string, DoubtedAddresses>()
   /** By key: new addresses that the leader takes away. Each decision stands until its write arrives. */
   readonly yields = new Map<string, AddressLoss>()
@@ -46,6 +48,7 @@ export class StatusChanges {
   follow(world: StatusWorld, previous: readonly ServiceDecision[] | undefined): ChangedAddresses {
     const before = this.#services ?? world.services
     this.#services = world.services
+    this.#lbClass = world.lbClass
     const plannedFor = (key: string, service: Service | undefined): readonly string[] => {
       const decision = previous && decisionAt(previous, key)
       return service && decision?.identity === identityOf(service) ? decision.addresses : []
@@ -85,6 +88,9 @@ export class StatusChanges {
 
   /** The addresses in the status of the Service, except the doubted ones. */
   heldBy(key: string, service: Service | undefined): string[] {
+    // A doubt ends with its leader. Another program's status remains a mere request until the annotation confirms it.
+    const isConfirmed = service && ALLOCATED_FROM_POOL in service.metadata.annotations
+    if (service && !isConfirmed && otherStatusWriter(this.#lbClass, service)) return []
     return without(textsIn(service), this.#doubts.get(key)?.addresses ?? [])
   }
 

@@ -199,3 +199,12 @@ for (const [field, spec, gate] of [
     assert.deepEqual(remarks(), [])
   })
 }
+
+test('a restart does not give a lost address to a Gateway of another namespace that has waited for it', () => {
+  const run = new ControllerRun(edge(), holder)
+  run.apply(WAYS['its status']({}, { namespace: 'lab' }))
+  const waiting = run.delete(holder)
+  assert.doesNotMatch(waiting['lab/gate']!, /192/)
+  assert.deepEqual(run.restart(), waiting)
+  assert.equal(run.apply(holder).holder, X)
+})
