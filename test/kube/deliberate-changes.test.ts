@@ -3,10 +3,12 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
+import { execa } from 'execa'
 import { stringify } from 'yaml'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { story } from '../support/harness/story.ts'
+import { MAIN } from '../support/repository/program.ts'
 import { ROOT } from '../support/repository/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { CALLS_LOCALHOST, Controllers } from './support/controllers.ts'
@@ -168,6 +170,30 @@ suite('a change of several objects', { skip }, () => {
       await kubectl('annotate', 'ipaddresspool', 'home', `${CHANGE}=pending`, '--overwrite')
       await rollBack()
       await isInForce(FIRST)
+    },
+  )
+
+  step(
+    'after a restart, a rejection hides names, and the dry run that it names shows them',
+    async () => {
+      await controllers.end('one', 'SIGTERM')
+      await controllers.callAt(await controllers.start('two'))
+      folder.write(
+        'guest.yaml',
+        objectText('IPAddressPool', 'guest', { addresses: ['198.51.100.7/32'] }),
+      )
+      const file = ['-f', folder.path('guest.yaml')]
+      await assert.rejects(kubectl('apply', ...file), ({ message }: Error) => {
+        assert.match(message, /ferrule apply --dry-run -f FILE/)
+        assert.doesNotMatch(message, /"lan"/)
+        return true
+      })
+      const args = [MAIN, 'apply', '--dry-run', ...file, '--kubeconfig', server.kubeconfig]
+      const preview = await execa(process.execPath, args, { reject: false })
+      assert.equal(preview.exitCode, 1)
+      assert.match(preview.stdout, /"lan"/)
+      await kubectl('label', 'ipaddresspool', 'lan', 'site=one')
+      await assert.rejects(kubectl('apply', ...file), /"lan"/)
     },
   )
 
