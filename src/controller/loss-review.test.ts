@@ -253,6 +253,17 @@ test('an edit of nodeNetwork is rejected if the pool would follow it to another 
   assert.match((await edit('eth1')).status?.message ?? '', /lose an address: default\/blog/)
   // No node has this interface, so the pool stays where it is.
   assert.equal((await edit('eht0')).allowed, true)
+
+  // Without the reports, the webhook cannot foresee a move. It still sees a change of the hosts.
+  review.server.intercept = ({ path }, response) => {
+    if (!path.endsWith('/configurationstates')) return false
+    reject(response, 500, 'InternalError', 'etcd is away')
+    return true
+  }
+  assert.equal((await edit('eth1')).allowed, true)
+  const spec = { nodeNetwork: { hosts: ['0.0.0.16/29'], interface: 'eth0' } }
+  const { status } = await review.send({ oldObject, object: { ...oldObject, spec } })
+  assert.match(status?.message ?? '', /lose an address: default\/blog/)
 })
 
 test('an edit of nodeNetwork is rejected if its new range attracts a Service by externalIPs', async () => {
