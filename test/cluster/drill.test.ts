@@ -1,11 +1,10 @@
 // Drill: random. Runs the random drill from a new seed. SEED=… repeats a run, and `node test/cluster/drill.ts SEED STEPS`
 // prints each step of it.
-import { randomInt } from 'node:crypto'
 import { after, before, suite, test } from 'node:test'
+import { SEED } from '../support/harness/seed.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { type Drill, openDrill } from './support/drill.ts'
 
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const STEPS = 25
 
 suite('a random drill', { skip: await skipWithoutCluster() }, () => {

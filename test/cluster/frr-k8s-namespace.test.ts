@@ -1,4 +1,4 @@
-// Drill: faults. FRRConfigurations and their Secrets in the namespace of frr-k8s. The speaker has only the permissions
+// Drill: kube. FRRConfigurations and their Secrets in the namespace of frr-k8s. The speaker has only the permissions
 // of manifests/, so the API server decides what it may read there, and whether it may write a FRRNodeState.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

@@ -1,13 +1,12 @@
-// Drill: history. Alone. Draws one fault at a time. SEED=… repeats a run, and ROUNDS=… sets its length.
+// Drill: reports. Alone. Draws one fault at a time. SEED=… repeats a run, and ROUNDS=… sets its length.
 import assert from 'node:assert/strict'
-import { randomInt } from 'node:crypto'
 import { test } from 'node:test'
 import { median } from '../../bench/measure.ts'
+import { SEED } from '../support/harness/seed.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { judgeHistory } from './support/history/judge.ts'
 import { playHistory } from './support/history/play.ts'
 
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 20)
 /** A round mostly waits. */
 const CLUSTERS = 2

@@ -1,4 +1,4 @@
-// Drill: faults. Puts about a hundred invalid objects into a cluster at once. Its CRDs check nothing, and no webhook
+// Drill: kube. Puts about a hundred invalid objects into a cluster at once. Its CRDs check nothing, and no webhook
 // answers. Ferrule ignores each of them, reports it in the same words everywhere, and keeps serving what it served
 // before.
 

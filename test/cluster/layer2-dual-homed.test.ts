@@ -1,4 +1,4 @@
-// Drill: faults. Nodes with two interfaces: the gossip runs over one, clients are behind the other. The owner of an
+// Drill: layer2. Nodes with two interfaces: the gossip runs over one, clients are behind the other. The owner of an
 // address loses the second one, and its speaker lives on.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'

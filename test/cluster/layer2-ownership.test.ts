@@ -1,4 +1,4 @@
-// Drill: faults. With `--l2-ownership=sticky`, a node that returns does not take its addresses back, and nobody on the
+// Drill: layer2. With `--l2-ownership=sticky`, a node that returns does not take its addresses back, and nobody on the
 // LAN gets another announcement. As soon as one speaker uses another rule, the hash decides for all. Also tests
 // `spread`.
 import assert from 'node:assert/strict'

@@ -1,16 +1,15 @@
 // Drill: layer2. Alone. Draws faults of nodes and of the LAN, and checks that a client ends up at a node that can serve it.
 // SEED=… repeats the draws, ROUNDS=… sets their number, and FAULTS=REGEX chooses faults by name.
 import assert from 'node:assert/strict'
-import { randomInt } from 'node:crypto'
 import { suite, test } from 'node:test'
 import { seededRandom } from '../sim/random.ts'
 import { assertWithinLimit, type Figure } from '../support/harness/limit.ts'
+import { SEED } from '../support/harness/seed.ts'
 import { skipWithoutCluster } from './support/control-plane.ts'
 import { drawFaults } from './support/layer2-rounds/faults.ts'
 import { playRound } from './support/layer2-rounds/round.ts'
 import { openRoundSite } from './support/layer2-rounds/site.ts'
 
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 51)
 const FAULTS = new RegExp(process.env.FAULTS ?? '')
 const OWNERSHIPS = ['hash', 'sticky', 'spread']

@@ -1,4 +1,4 @@
-// Drill: faults. One patch of the MetalLB object changes the log level of the controller, of every speaker and of every
+// Drill: kube. One patch of the MetalLB object changes the log level of the controller, of every speaker and of every
 // daemon of FRR. FRRK8sConfiguration does so for speakers and FRR. Nothing restarts, and the router receives no update.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

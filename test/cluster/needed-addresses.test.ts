@@ -1,4 +1,4 @@
-// Drill: faults. Services have the addresses of the gateway and of a node while these machines are silent, so no probe would
+// Drill: kube. Services have the addresses of the gateway and of a node while these machines are silent, so no probe would
 // protect them. A client's ARP is the judge.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

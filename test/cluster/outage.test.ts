@@ -1,4 +1,4 @@
-// Drill: faults. The API server fails, restarts, or loses its history while a hundred Services are announced. No route
+// Drill: kube. The API server fails, restarts, or loses its history while a hundred Services are announced. No route
 // may disappear, even if roles restart at that time, and the router must receive every later change.
 
 import assert from 'node:assert/strict'

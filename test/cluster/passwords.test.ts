@@ -1,4 +1,4 @@
-// Drill: answers.
+// Drill: reports.
 // 200 drawn passwords in drawn wrong places, for a node that reads a folder and for a cluster, both with a real FRR. No log,
 // status, event, page, answer of the webhook, output of a command or file of must-gather may have one. `SEED` chooses others.
 import assert from 'node:assert/strict'

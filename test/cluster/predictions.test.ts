@@ -1,9 +1,9 @@
-// Drill: predictions. Alone. Draws edits and drains. SEED=… repeats a run, and ROUNDS=… sets the number of edits.
+// Drill: reports. Alone. Draws edits and drains. SEED=… repeats a run, and ROUNDS=… sets the number of edits.
 import assert from 'node:assert/strict'
-import { randomInt } from 'node:crypto'
 import { test } from 'node:test'
 import { together } from '../../src/tasks/at-once.ts'
 import { seededRandom } from '../sim/random.ts'
+import { SEED } from '../support/harness/seed.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { NAMES } from './support/objects.ts'
 import { type Draws, drawEdit, fixedEdit } from './support/predictions/edits.ts'
@@ -11,7 +11,6 @@ import { OPENINGS } from './support/predictions/openings.ts'
 import { playDrain, playEdit, type Round, steadyWire } from './support/predictions/rounds.ts'
 import { openPredictionSite } from './support/predictions/site.ts'
 
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 200)
 /** A round mostly waits for timers. */
 const CLUSTERS = OPENINGS.length

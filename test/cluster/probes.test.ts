@@ -1,4 +1,4 @@
-// Drill: probes. Alone. Checks the answers of `explain --probe` and `status --cluster` to faults and to unusual healthy set-ups.
+// Drill: reports. Alone. Checks the answers of `explain --probe` and `status --cluster` to faults and to unusual healthy set-ups.
 import { test } from 'node:test'
 import { playCases, skipWithoutProbeSite as skip } from './support/probes/drill.ts'
 import { FAULT_CASES } from './support/probes/faults.ts'

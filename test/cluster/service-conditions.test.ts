@@ -1,4 +1,4 @@
-// Drill: answers. The conditions of Services and the plugin, with kubectl, a real API server and a router that records routes.
+// Drill: reports. The conditions of Services and the plugin, with kubectl, a real API server and a router that records routes.
 import assert from 'node:assert/strict'
 import { chmodSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'

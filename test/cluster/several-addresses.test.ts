@@ -1,4 +1,4 @@
-// Drill: faults. One Service with three addresses: each node answers for one, and a node that dies takes only its own
+// Drill: kube. One Service with three addresses: each node answers for one, and a node that dies takes only its own
 // connections with it. Over BGP each node announces all three.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'

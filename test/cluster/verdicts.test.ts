@@ -1,10 +1,9 @@
-// Drill: verdicts. Alone. Draws one or two faults at a time. SEED=… repeats a run, and ROUNDS=… sets its length.
-import { randomInt } from 'node:crypto'
+// Drill: reports. Alone. Draws one or two faults at a time. SEED=… repeats a run, and ROUNDS=… sets its length.
 import { test } from 'node:test'
+import { SEED } from '../support/harness/seed.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { playRounds } from './support/verdict-rounds.ts'
 
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 40)
 /** A round mostly waits for timers. */
 const CLUSTERS = 2

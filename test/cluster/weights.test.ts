@@ -1,4 +1,4 @@
-// Drill: maintenance. Weights follow the EndpointSlices of a real API server, of which a speaker ignores most changes.
+// Drill: topologies. Weights follow the EndpointSlices of a real API server, of which a speaker ignores most changes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { story } from '../support/harness/story.ts'

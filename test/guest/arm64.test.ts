@@ -1,4 +1,4 @@
-// Drill: kernel. Ferrule for arm64 under emulation. qemu passes its system calls to the guest's kernel, so this shows that
+// Drill: layer2. Ferrule for arm64 under emulation. qemu passes its system calls to the guest's kernel, so this shows that
 // Node, koffi and Ferrule's calls of the C library work, and nothing about a kernel for arm64.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

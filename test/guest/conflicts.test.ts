@@ -1,4 +1,4 @@
-// Drill: kernel. Other machines answer for an address in VLANs and VRFs: a gateway as a proxy, and a machine that has it.
+// Drill: layer2. Other machines answer for an address in VLANs and VRFs: a gateway as a proxy, and a machine that has it.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: kernel. This kernel has nftables without the IP families, so the hand-over must name what is missing.
+// Drill: layer2. This kernel has nftables without the IP families, so the hand-over must name what is missing.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { handoverKernel } from '../../src/handover/kernel.ts'

@@ -1,4 +1,4 @@
-// Drill: kernel. kube-proxy in IPVS mode gives the address of every Service to the kernel of every node. With strictARP
+// Drill: layer2. kube-proxy in IPVS mode gives the address of every Service to the kernel of every node. With strictARP
 // only the owner answers for it; without, the owner warns.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: kernel. Three speakers have the gossip on eth0 and the Services in VLAN 100 of eth1. Each interface delays what it
+// Drill: layer2. Three speakers have the gossip on eth0 and the Services in VLAN 100 of eth1. Each interface delays what it
 // sends by 50 ms, and loses 5 % of it. test/sim/troubles.ts has worse networks, in virtual time.
 
 import assert from 'node:assert/strict'

@@ -1,4 +1,4 @@
-// Drill: kernel.
+// Drill: layer2.
 // Three speakers with the gossip on eth0 and the Services in VLAN 100 of eth1: which node answers when one of them cannot,
 // and what users see when none can.
 

@@ -1,4 +1,4 @@
-// Drill: kernel. Layer 2 of a speaker on VLANs, bonds, bridges and VRFs, and on stacks of them.
+// Drill: layer2. Layer 2 of a speaker on VLANs, bonds, bridges and VRFs, and on stacks of them.
 import assert from 'node:assert/strict'
 import { after, afterEach, before, suite, test } from 'node:test'
 import { macOf } from '../../tools/lab/netns.ts'

@@ -1,4 +1,4 @@
-// Drill: kernel. BGP and BFD in real VRFs. The steps share one node, and each begins where the last one ended.
+// Drill: layer2. BGP and BFD in real VRFs. The steps share one node, and each begins where the last one ended.
 
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// Drill: docker-build. Builds the development container, and runs the README's first command there in a clean clone.
+// Drill: release. Builds the development container, and runs the README's first command there in a clean clone.
 // The container is also a stranger's machine: it has Debian's own Node.js 20 and npm 9.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

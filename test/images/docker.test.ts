@@ -1,4 +1,4 @@
-// Drill: images. Tests the Docker engine that the lab starts itself. Its users share it, it ends with the last of them,
+// Drill: release. Tests the Docker engine that the lab starts itself. Its users share it, it ends with the last of them,
 // and the leftovers of a killed user do not disturb the next one. It runs in a cache directory of the test.
 
 import assert from 'node:assert/strict'

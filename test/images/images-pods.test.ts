@@ -1,4 +1,4 @@
-// Drill: images. Runs each container of the manifests alone on a node with a real kubelet. It works with the
+// Drill: release. Runs each container of the manifests alone on a node with a real kubelet. It works with the
 // permissions that the manifests give it and no more: the tests try every row of the table in docs/security.md, which
 // lists each container's capabilities and what fails without them.
 import assert from 'node:assert/strict'

@@ -1,4 +1,4 @@
-// Drill: images. Pushes both images for both architectures to a registry on loopback that asks for a password, and
+// Drill: release. Pushes both images for both architectures to a registry on loopback that asks for a password, and
 // compares the files to install from with what the registry has. The first run builds the images for the other
 // architecture.
 import assert from 'node:assert/strict'

@@ -1,4 +1,4 @@
-// Drill: images. Checks the software bills of materials (SBOMs) of the images: each is complete, correct and valid. The
+// Drill: release. Checks the software bills of materials (SBOMs) of the images: each is complete, correct and valid. The
 // schema below has the fields in use as CycloneDX 1.5 defines them, https://cyclonedx.org/docs/1.5/json/.
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'

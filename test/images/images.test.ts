@@ -1,4 +1,4 @@
-// Drill: images. Tests the files and labels of each image: it contains nothing that it does not need.
+// Drill: release. Tests the files and labels of each image: it contains nothing that it does not need.
 // images-pods.test.ts runs the images in Pods.
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'

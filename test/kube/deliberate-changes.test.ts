@@ -1,4 +1,4 @@
-// Drill: clients. Changes of several objects pass the controller's webhook with kubectl, with Helm, and in the dry run
+// Drill: kube. Changes of several objects pass the controller's webhook with kubectl, with Helm, and in the dry run
 // with which Flux begins. The controller then serves the new state, and its Services keep their addresses.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

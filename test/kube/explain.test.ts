@@ -1,4 +1,4 @@
-// Drill: clients. Runs the commands that answer and exit against a real API server, as users with different
+// Drill: kube. Runs the commands that answer and exit against a real API server, as users with different
 // permissions. Each user gets the answer that a folder with the same objects gives, or a list of what that user may not
 // read.
 

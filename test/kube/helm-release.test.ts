@@ -1,4 +1,4 @@
-// Drill: clients. The decisions that the chart takes from the installed release: which settings and objects an upgrade keeps,
+// Drill: install. The decisions that the chart takes from the installed release: which settings and objects an upgrade keeps,
 // which upgrades it rejects, and how its Job runs. No Pod runs here.
 import assert from 'node:assert/strict'
 import { cpSync } from 'node:fs'

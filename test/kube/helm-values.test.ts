@@ -1,4 +1,4 @@
-// Drill: clients. The parts of the chart that need a real API server: the objects in the values, and the guards of a move from
+// Drill: install. The parts of the chart that need a real API server: the objects in the values, and the guards of a move from
 // MetalLB. No kubelet runs here, so the test starts the command of the Job itself, with the Job's permissions.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

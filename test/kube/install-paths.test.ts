@@ -1,4 +1,4 @@
-// Drill: clients. Every way to install Ferrule creates the same objects: kustomize, install.yaml, the Helm chart and
+// Drill: install. Every way to install Ferrule creates the same objects: kustomize, install.yaml, the Helm chart and
 // the operator, with and without settings. chart.test.ts compares the chart's defaults, and install.test.ts applies the
 // objects to a real API server.
 

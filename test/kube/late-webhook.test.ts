@@ -1,4 +1,4 @@
-// Drill: faults. An admission webhook of somebody else never answers for one Service. The controller's other writes
+// Drill: kube. An admission webhook of somebody else never answers for one Service. The controller's other writes
 // must not wait for it, and the users of that Service must learn why it has no address.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'

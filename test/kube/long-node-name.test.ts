@@ -1,4 +1,4 @@
-// Drill: faults. The API server accepts every status object of a node with the longest name that Kubernetes allows.
+// Drill: kube. The API server accepts every status object of a node with the longest name that Kubernetes allows.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import test from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: clients. The commands for a user's own machine, in a simulation of macOS: Node names that platform, and there
+// Drill: kube. The commands for a user's own machine, in a simulation of macOS: Node names that platform, and there
 // is no /proc, no /sys, no other program and no machine code for Linux. The kernel is still Linux.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'

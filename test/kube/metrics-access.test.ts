@@ -1,4 +1,4 @@
-// Drill: clients. Proves who can read the metrics of a role in a cluster. A controller runs as a process with the
+// Drill: kube. Proves who can read the metrics of a role in a cluster. A controller runs as a process with the
 // permissions from the manifests, and a real API server checks the tokens of the callers.
 
 import assert from 'node:assert/strict'

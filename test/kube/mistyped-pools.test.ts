@@ -1,4 +1,4 @@
-// Drill: clients. Drawn typing errors in pools, through kubectl, `ferrule apply` and Helm. No address changes without a
+// Drill: kube. Drawn typing errors in pools, through kubectl, `ferrule apply` and Helm. No address changes without a
 // confirmation, and every harmless edit arrives. SEED=… draws others.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -8,6 +8,7 @@ import { execa } from 'execa'
 import { seededRandom } from '../sim/random.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
+import { SEED } from '../support/harness/seed.ts'
 import { type StepContext, story } from '../support/harness/story.ts'
 import { MAIN } from '../support/repository/program.ts'
 import { ROOT } from '../support/repository/source.ts'
@@ -18,7 +19,6 @@ import { type Helm, openHelm } from './support/helm.ts'
 import { losersOf, mistype, POOLS, type Pools, serviceOf, USERS } from './support/mistyped-pools.ts'
 import { skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
 
-const SEED = Number(process.env.SEED ?? 1)
 const NAMESPACE = 'metallb-system'
 const POOLS_PATH = `/apis/metallb.io/v1beta1/namespaces/${NAMESPACE}/ipaddresspools`
 const CHANGE = 'ferrule.dev/change'

@@ -1,4 +1,4 @@
-// Drill: faults. A cluster may run new speakers with old CRDs. The API server then drops the new fields of a status, and must
+// Drill: kube. A cluster may run new speakers with old CRDs. The API server then drops the new fields of a status, and must
 // accept the rest.
 import assert from 'node:assert/strict'
 import test from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: faults. A policy of the cluster rejects what the controller writes to one Service. The others must not notice,
+// Drill: kube. A policy of the cluster rejects what the controller writes to one Service. The others must not notice,
 // and the users of that Service must learn which policy it is.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'

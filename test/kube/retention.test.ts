@@ -1,4 +1,4 @@
-// Drill: faults. Retained addresses at a real API server: they outlast their controller, and a thousand other Services.
+// Drill: kube. Retained addresses at a real API server: they outlast their controller, and a thousand other Services.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: maintenance. `ferrule drain` beside a router that keeps using the node, with speakers that lack NET_ADMIN.
+// Drill: topologies. `ferrule drain` beside a router that keeps using the node, with speakers that lack NET_ADMIN.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NODES } from '../nodes/support/network.ts'

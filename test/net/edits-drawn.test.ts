@@ -1,12 +1,11 @@
-// Drill: edits. Drawn sequences of the edits of edits.test.ts. SEED=… repeats a run, and ROUNDS=… sets its length.
-import { randomInt } from 'node:crypto'
+// Drill: frr. Drawn sequences of the edits of edits.test.ts. SEED=… repeats a run, and ROUNDS=… sets its length.
 import { test } from 'node:test'
 import { seededRandom } from '../sim/random.ts'
+import { SEED } from '../support/harness/seed.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { numberOf, playRounds } from './support/edits/edited-node.ts'
 import { drawnRounds, firstState } from './support/edits/rounds.ts'
 
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 10)
 
 for (const version of await frrVersions()) {

@@ -1,4 +1,4 @@
-// Drill: edits. An edit of a BGPPeer or BFDProfile must end as a fresh start with the same objects does. FRR has state that it
+// Drill: frr. An edit of a BGPPeer or BFDProfile must end as a fresh start with the same objects does. FRR has state that it
 // does not print, so this compares behaviour.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

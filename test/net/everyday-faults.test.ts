@@ -1,4 +1,4 @@
-// Drill: answers. Causes everyday faults with real routers, and asks every command, the log and the page. With ANSWERS=FILE
+// Drill: reports. Causes everyday faults with real routers, and asks every command, the log and the page. With ANSWERS=FILE
 // the drill appends each answer to that file, for a reader.
 import assert from 'node:assert/strict'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'

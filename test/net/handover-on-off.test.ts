@@ -1,9 +1,9 @@
-// Drill: handover-on-off. Alone. Two equal sites get the same drawn traffic, moves and deaths, one with the hand-over and one
+// Drill: handover. Alone. Two equal sites get the same drawn traffic, moves and deaths, one with the hand-over and one
 // without. In no class of traffic may more fail with it, or a second later. SEED=… repeats a run, and ROUNDS=… sets its length.
 import assert from 'node:assert/strict'
-import { randomInt } from 'node:crypto'
 import { test } from 'node:test'
 import { seededRandom } from '../sim/random.ts'
+import { SEED } from '../support/harness/seed.ts'
 import {
   drawRound,
   LATER_MS,
@@ -20,7 +20,6 @@ import {
 import { allReady, skip } from './support/handover-checks.ts'
 import { ROUTED } from './support/handover-site.ts'
 
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 32)
 
 const hasHung = ({ waitMs }: TrafficFailure) => waitMs > GIVE_UP_MS - 100

@@ -1,4 +1,4 @@
-// Drill: faults. Third parties answer for an address: a Linux bridge from its table, and a gateway as a proxy.
+// Drill: layer2. Third parties answer for an address: a Linux bridge from its table, and a gateway as a proxy.
 
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: faults. Puts every malformed input into the folder of a running node. The node reports which object is wrong
+// Drill: frr. Puts every malformed input into the folder of a running node. The node reports which object is wrong
 // and why, the neighbor receives no update, and the status is valid again when the file is removed.
 
 import assert from 'node:assert/strict'

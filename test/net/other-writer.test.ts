@@ -1,4 +1,4 @@
-// Drill: faults. Another program writes a line into FRR's configuration again and again. Ferrule does not fight with
+// Drill: frr. Another program writes a line into FRR's configuration again and again. Ferrule does not fight with
 // it, and routes stay.
 
 import assert from 'node:assert/strict'

@@ -1,4 +1,4 @@
-// Drill: frr-raw. An entry of a route-map counts as open exactly if FRR sends the router a route that is for another peer.
+// Drill: frr. An entry of a route-map counts as open exactly if FRR sends the router a route that is for another peer.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: frr-raw. Long. Raw text has the effect that FRR gives it in a file, or the speaker rejects it and nothing changes:
+// Drill: frr. Long. Raw text has the effect that FRR gives it in a file, or the speaker rejects it and nothing changes:
 // for each text of fixtures/raw-texts.yaml, and while processes restart and other objects change.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'

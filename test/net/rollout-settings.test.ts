@@ -1,4 +1,4 @@
-// Drill: faults. A rollout of the same version brings another setting or another FRR. The new speaker must stay unready while the
+// Drill: frr. A rollout of the same version brings another setting or another FRR. The new speaker must stay unready while the
 // router lacks its route.
 
 import assert from 'node:assert/strict'

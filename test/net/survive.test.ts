@@ -1,4 +1,4 @@
-// Drill: maintenance. Long. One node announces a thousand routes while processes end, FRR dies, disks fill up and
+// Drill: topologies. Long. One node announces a thousand routes while processes end, FRR dies, disks fill up and
 // people make mistakes. No route may be withdrawn, not even for a moment.
 
 import assert from 'node:assert/strict'

@@ -1,17 +1,16 @@
-// Drill: vip-keepalived. Alone. Two equal sites get the same drawn faults, one with `ferrule vip` and one with keepalived.
+// Drill: vip. Alone. Two equal sites get the same drawn faults, one with `ferrule vip` and one with keepalived.
 import assert from 'node:assert/strict'
-import { randomInt } from 'node:crypto'
 import { test } from 'node:test'
 import { seededRandom } from '../sim/random.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { assertWithinLimit } from '../support/harness/limit.ts'
+import { SEED } from '../support/harness/seed.ts'
 import { skipOutsideCi } from '../support/harness/skip.ts'
 import { Component } from '../support/site/component-process.ts'
 import { VIP_FAULTS, type VipFault } from './support/vip-faults.ts'
 import { openVipSite, REQUEST_EVERY_MS, type VipSite } from './support/vip-site.ts'
 
 const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const FAULTS = 50
 /** Each move of either program may catch a request under way, and a fault with its repair may cause two moves. */
 const RESOLUTION_MS = 2 * REQUEST_EVERY_MS

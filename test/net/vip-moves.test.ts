@@ -1,5 +1,4 @@
-// Drill: vip-moves. Alone. The address of each family moves 100 times while other programs keep all cores busy.
-import { randomInt } from 'node:crypto'
+// Drill: vip. Alone. The address of each family moves 100 times while other programs keep all cores busy.
 import { availableParallelism } from 'node:os'
 import { type TestContext, test } from 'node:test'
 import { Daemon } from '../kube/support/daemon.ts'
@@ -7,12 +6,12 @@ import { seededRandom } from '../sim/random.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { assertWithinLimit } from '../support/harness/limit.ts'
+import { SEED } from '../support/harness/seed.ts'
 import { skipOutsideCi } from '../support/harness/skip.ts'
 import { VIP_MOVES } from './support/vip-faults.ts'
 import { openVipSite } from './support/vip-site.ts'
 
 const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
-const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const MOVES = 100
 
 async function move(t: TestContext, family: number) {

@@ -1,4 +1,4 @@
-// Drill: docker-build. Builds both images with the manual's plain `docker build`, in a clean clone, and with no other
+// Drill: release. Builds both images with the manual's plain `docker build`, in a clean clone, and with no other
 // program in PATH than Docker's client. Then a kubelet runs them.
 import assert from 'node:assert/strict'
 import { mkdir, readFile, symlink } from 'node:fs/promises'

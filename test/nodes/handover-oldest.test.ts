@@ -1,4 +1,4 @@
-// Drill: handover-oldest. Open connections from 0.3.0 to this checkout, and back.
+// Drill: handover. Open connections from 0.3.0 to this checkout, and back.
 import { upgradedConnectionsSuite } from './support/upgraded-connections.ts'
 
 await upgradedConnectionsSuite('0.3.0')

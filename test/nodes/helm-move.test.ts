@@ -1,4 +1,4 @@
-// Drill: helm. Moves a release of MetalLB to Ferrule's chart with `helm upgrade`, and back with `helm rollback`, as
+// Drill: install. Moves a release of MetalLB to Ferrule's chart with `helm upgrade`, and back with `helm rollback`, as
 // docs/from-metallb.md describes it. Clients open new connections to all addresses meanwhile. A connection fails if it
 // is rejected or reset, or has no whole answer after 3 s. The client does not try again, but TCP repeats lost packets.
 

@@ -1,4 +1,4 @@
-// Drill: maintenance. Follows docs/operations on a real cluster, while clients use six addresses all the time. They
+// Drill: topologies. Follows docs/operations on a real cluster, while clients use six addresses all the time. They
 // hardly notice. Then a node fails in two ways, and the others take over.
 
 import { after, before, suite, test } from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: maintenance. Kubernetes forwards what arrives at a Service's address in one of three ways: kube-proxy with
+// Drill: topologies. Kubernetes forwards what arrives at a Service's address in one of three ways: kube-proxy with
 // iptables, nftables or IPVS. In each of them Services over BGP and on layer 2 answer clients outside of the cluster.
 // Not every kernel has IPVS, so test/guest/ipvs.test.ts checks that mode.
 import { join } from 'node:path'

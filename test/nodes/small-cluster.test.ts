@@ -1,4 +1,4 @@
-// Drill: small-cluster. Follows the pages on pools in the nodes' network, Gateways, ping and `localSharing` on three kubelets with
+// Drill: topologies. Follows the pages on pools in the nodes' network, Gateways, ping and `localSharing` on three kubelets with
 // the hand-over. The features come on in the middle of a rollout from 0.4.0, and stay on in the rollback.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'

@@ -1,4 +1,4 @@
-// Drill: helm. Follows the quick start, whose three commands the README has too, on an empty cluster, until a client on the LAN gets an answer.
+// Drill: install. Follows the quick start, whose three commands the README has too, on an empty cluster, until a client on the LAN gets an answer.
 // The nodes pull from a registry on loopback. Then it changes the release's values, and removes the release.
 
 import assert from 'node:assert/strict'

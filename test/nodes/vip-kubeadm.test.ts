@@ -1,4 +1,4 @@
-// Drill: vip-kubeadm. Follows docs/control-plane.md with kubeadm and systemd. Two nodes run the Pod, and one runs the service.
+// Drill: vip. Follows docs/control-plane.md with kubeadm and systemd. Two nodes run the Pod, and one runs the service.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { skipWithoutConda } from '../kube/support/programs.ts'

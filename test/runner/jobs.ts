@@ -41,15 +41,18 @@ export const PACKAGES = command('set-up', 'packages', 'node', 'src/main.ts', 'se
 export function setUpFor(jobs: readonly Job[]): Job[] {
   // Tests that start Ferrule start this bundle, see test/support/repository/program.ts.
   const bundle = command('set-up', 'bundle', 'node', 'tools/images/build.ts')
-  const programs = command('set-up', 'Kubernetes and Helm', 'node', 'test/kube/install-programs.ts')
   const arm64 = command('set-up', 'Ferrule for arm64', 'node', ARM64_BUILD)
-  // All jobs of a run have the same TEST_KUBE.
-  const withKube = jobs.find(({ needsKube }) => needsKube)
+  const versions = new Set(jobs.filter((job) => job.needsKube).map(({ env }) => env.TEST_KUBE))
   return [
     ...(jobs.some(needsSetUp) ? [bundle] : []),
     ...(jobs.some(({ needsArm64 }) => needsArm64) ? [arm64] : []),
-    ...(withKube ? [{ ...programs, env: withKube.env }] : []),
+    ...[...versions].map(installKubernetes),
   ]
+}
+
+function installKubernetes(TEST_KUBE: string | undefined): Job {
+  const job = command('set-up', 'Kubernetes and Helm', 'node', 'test/kube/install-programs.ts')
+  return TEST_KUBE ? { ...job, name: `the ${TEST_KUBE} Kubernetes`, env: { TEST_KUBE } } : job
 }
 
 /** The files of these tiers share processes, because starting a process takes longer than most of their tests. */
@@ -76,10 +79,10 @@ export function jobsOfDrill(
   files: readonly TestFile[],
   flags: readonly string[],
 ): Job[] {
-  const { when, envs = [] } = DRILLS.get(part)?.repeats ?? {}
+  const variantsOf = DRILLS.get(part)?.variantsOf ?? (() => [])
   return files.flatMap((file) => {
     const own = file.drill === part ? [fileJob(file, flags)] : []
-    return [...own, ...(when?.(file) ? envs.map((env) => fileJob(file, flags, env)) : [])]
+    return [...own, ...variantsOf(file).map((env) => fileJob(file, flags, env))]
   })
 }
 

@@ -39,11 +39,11 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   })
 }
 
-for (const { name, jobs, isBusy } of stages) {
+for (const { name, jobs } of stages) {
   const started = performance.now()
   const setUp = [...(process.argv.includes('all') ? [PACKAGES] : []), ...setUpFor(jobs)]
   const isReady = Promise.all(setUp.map((job) => run(job))).then((ends) => ends.every(Boolean))
-  const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
+  const width = JOBS_PER_PROCESSOR * availableParallelism()
   await runJobs({ jobs, width, seconds, isReady, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }

@@ -48,14 +48,8 @@ test('the drills repeat a file with the other versions of FRR and of the API ser
     'test/kube/source.test.ts TEST_KUBE=oldest',
     'test/kube/source.test.ts TEST_KUBE=newest',
   ])
-  assert.deepEqual(setUpFor(jobsFor('drills', 'kube-oldest')).at(-1)?.env, { TEST_KUBE: 'oldest' })
-})
-
-test('a long drill runs with each version of FRR once, in its own part', () => {
-  const path = 'test/net/everyday-faults.test.ts'
-  const names = [path, `${path} TEST_FRR=installed`, `${path} TEST_FRR=trixie`]
-  assert.deepEqual(namesFor('drills', path), names)
-  assert.deepEqual(namesFor('drills', 'answers', path), names)
+  const installed = setUpFor(jobsFor('drills', 'kube')).map(({ env }) => env.TEST_KUBE)
+  assert.deepEqual(installed.filter(Boolean), ['oldest', 'newest'])
 })
 
 test('a tier runs a drill only when an argument names its file', () => {

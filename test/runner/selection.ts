@@ -7,8 +7,6 @@ import { type TestFile, TIERS } from './tiers.ts'
 export interface Stage {
   readonly name: string
   readonly jobs: readonly Job[]
-  /** See `Drill`. */
-  readonly isBusy?: boolean | undefined
 }
 
 export const USAGE = `usage: node test/runner/main.ts all|checks|TIER… [PART OF A PATH…] [FLAG OF node --test…]
@@ -16,7 +14,7 @@ export const USAGE = `usage: node test/runner/main.ts all|checks|TIER… [PART O
 
 tiers: ${TIERS.join(', ')}
 parts of the drills:
-${[...DRILLS].map(([name, { about }]) => `  ${name.padEnd(19)}${about}`).join('\n')}`
+${[...DRILLS].map(([name, { about }]) => `  ${name.padEnd(12)}${about}`).join('\n')}`
 
 /** Returns a sentence when the arguments select nothing, so that a typing error never passes. */
 export function selectStages(args: readonly string[], all: readonly TestFile[]): Stage[] | string {
@@ -35,7 +33,6 @@ export function selectStages(args: readonly string[], all: readonly TestFile[]):
     ? (parts.length > 0 ? parts : [...DRILLS.keys()]).map((name) => ({
         name: `drills ${name}`,
         jobs: jobsOfDrill(name, files, flags),
-        isBusy: DRILLS.get(name)?.isBusy,
       }))
     : [{ name: 'tests', jobs: [...(has('checks') ? CHECKS : []), ...jobsOf(tests, flags)] }]
 

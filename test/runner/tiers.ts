@@ -42,7 +42,7 @@ export interface TestFile {
   readonly hasFrrVersions: boolean
   /** It calls `apiServerVersion`. The drills run it with the oldest and the newest API server. */
   readonly hasKubeVersions: boolean
-  /** It uses fast-check. The drills run it with new seeds. */
+  /** It uses fast-check. The part `random` runs it with all its runs. */
   readonly hasProperties: boolean
   /** It needs programs of Kubernetes, which a first run has to install. */
   readonly needsKube: boolean

@@ -21,8 +21,8 @@ import {
 import { Offers, offeringNodes } from '../prediction/offers.ts'
 import { planSpeaker, type SpeakerPlan } from './plan.ts'
 
-const { SEED, PROPERTIES, ROUNDS } = process.env
-const numRuns = Number(ROUNDS ?? (SEED === undefined && PROPERTIES !== 'random' ? 30 : 600))
+const { SIM, ROUNDS } = process.env
+const numRuns = Number(ROUNDS ?? (SIM === 'all' ? 600 : 30))
 
 const [NEAR, FAR] = ROUTERS as [string, string]
 const AD_SETS: readonly (readonly Advertisement[])[] = [

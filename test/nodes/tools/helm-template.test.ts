@@ -1,4 +1,4 @@
-// Drill: tools-rendered. One row of the table of tools and steps in docs/measurements.md.
+// Drill: install. One row of the table of tools and steps in docs/measurements.md.
 import { test } from 'node:test'
 import { helmTemplate } from './support/rendering-tools.ts'
 import { skipWithoutTools } from './support/site.ts'

@@ -1,4 +1,4 @@
-// Drill: tools-helm4. One row of the table of tools and steps in docs/measurements.md.
+// Drill: install. One row of the table of tools and steps in docs/measurements.md.
 import { test } from 'node:test'
 import { plainHelm } from './support/helm-tools.ts'
 import { skipWithoutTools } from './support/site.ts'

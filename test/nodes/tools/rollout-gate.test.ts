@@ -1,4 +1,4 @@
-// Drill: tools-helm4. A commit sets layer2Only in a cluster that uses BGP, under a tool that waits, and the user reverts it.
+// Drill: install. A commit sets layer2Only in a cluster that uses BGP, under a tool that waits, and the user reverts it.
 // The sessions come from a FRRConfiguration, because with a BGPPeer the chart rejects these values before any Pod changes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

@@ -1,6 +1,11 @@
-// The runner loads this before every test file. Property tests then draw the same inputs in each run, so that a
-// failure of `make test` is about the change. The drills set PROPERTIES=random, and SEED=… repeats a failure.
+// The seed of every test that draws its cases. It is fixed, so that a failure of `make test` or of a release is about
+// the change. The scheduled drills set SEED to a drawn number, and the same SEED=… repeats their failure.
+// The runner loads this file before every test file, so it also seeds the property tests.
 import * as fc from 'fast-check'
 
-const { SEED, PROPERTIES } = process.env
-if (SEED !== undefined || PROPERTIES !== 'random') fc.configureGlobal({ seed: Number(SEED ?? 1) })
+export const SEED: number = Number(process.env.SEED ?? 1)
+
+if (!Number.isSafeInteger(SEED))
+  throw new Error(`SEED is "${process.env.SEED}", not a whole number`)
+
+fc.configureGlobal({ seed: SEED })
