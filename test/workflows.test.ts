@@ -28,6 +28,12 @@ test('the workflow lists make test and every part of the drills, in a checkout w
   assert.deepEqual(JSON.parse(targets!), ['test', ...parts])
 })
 
+test('only the schedule changes the seed', () => {
+  const { run, env } = workflow('drills').jobs.make.steps.at(-1)
+  assert.match(run, / SEED="\$SEED" /)
+  assert.match(env.SEED, /== 'schedule' && github\.run_number \|\| 1 /)
+})
+
 test('a release waits for that workflow', () => {
   const { jobs } = workflow('release')
   assert.equal(jobs[jobs.release.needs].uses, './.github/workflows/drills.yaml')

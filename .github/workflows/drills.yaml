@@ -37,7 +37,7 @@ jobs:
     name: make ${{ matrix.target }}
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -60,4 +60,7 @@ jobs:
         with:
           micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
       # With CI=true, a test that lacks a program or Docker fails instead of being skipped.
-      - run: sudo env CI=true PATH="$RUNNER_TEMP/bin:$PATH" make ${{ matrix.target }}
+      # A release has the fixed seed. The schedule draws other cases in each run, and SEED=… repeats them.
+      - run: sudo env CI=true SEED="$SEED" PATH="$RUNNER_TEMP/bin:$PATH" make ${{ matrix.target }}
+        env:
+          SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}

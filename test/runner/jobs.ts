@@ -9,6 +9,8 @@ export interface Job {
   readonly tier: Tier | 'checks' | 'set-up'
   readonly argv: readonly string[]
   readonly env: Readonly<Record<string, string>>
+  /** The job must report tests. If a flag chooses among them, a file may have none. A check only has an exit code. */
+  readonly expects?: 'tests' | 'chosenTests'
   /** Nothing runs beside it. */
   readonly isAlone?: boolean
   /** It takes minutes. */
@@ -34,6 +36,10 @@ export const CHECKS: readonly Job[] = [
 
 /** The other jobs only compute, so a fresh machine runs them while it installs programs. */
 export const needsSetUp = ({ tier }: Job): boolean => !['checks', 'pure', 'sim'].includes(tier)
+
+/** These jobs may create network namespaces. */
+export const needsRoot = (job: Job): boolean =>
+  needsSetUp(job) && !['set-up', 'local'].includes(job.tier)
 
 export const PACKAGES = command('set-up', 'packages', 'node', 'src/main.ts', 'setup', 'test')
 
@@ -65,9 +71,10 @@ export function jobsOf(files: readonly TestFile[], flags: readonly string[]): Jo
   return [
     ...SHARED.flatMap((tier) => {
       const paths = files.filter((file) => file.tier === tier && isShared(file)).map(pathOf)
-      return chunksOf(paths, availableParallelism()).map((chunk, index) =>
-        command(tier, `${tier} tests ${index + 1}`, ...testArgv(chunk, flags)),
-      )
+      return chunksOf(paths, availableParallelism()).map((chunk, index) => ({
+        ...command(tier, `${tier} tests ${index + 1}`, ...testArgv(chunk, flags)),
+        expects: expectationWith(flags),
+      }))
     }),
     ...files.filter((file) => !isShared(file)).map((file) => fileJob(file, flags)),
   ]
@@ -90,8 +97,12 @@ function fileJob(file: TestFile, flags: readonly string[], env: Job['env'] = {})
   const { path, tier, isAlone, isLong, needsKube, needsArm64 } = file
   const name = [path, ...Object.entries(env).map((pair) => pair.join('='))].join(' ')
   const argv = [...(tier === 'guest' ? IN_GUEST : []), ...testArgv([path], flags)]
-  return { name, tier, argv, env, isAlone, isLong, needsKube, needsArm64 }
+  const expects = expectationWith(flags)
+  return { name, tier, argv, env, expects, isAlone, isLong, needsKube, needsArm64 }
 }
+
+const expectationWith = (flags: readonly string[]): Job['expects'] =>
+  flags.length === 0 ? 'tests' : 'chosenTests'
 
 const IN_GUEST = ['node', 'test/guest/run.ts']
 

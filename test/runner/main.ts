@@ -20,32 +20,38 @@ if (typeof stages === 'string') {
 
 const results = new Results()
 const seconds = await readSeconds()
+let isStopped = false
 
 async function run(job: Job, slot?: number): Promise<boolean> {
+  if (isStopped) return false
   // On busy processors, the further threads of a Go program only spin.
   const beside = slot !== undefined && { TEST_SLOT: String(slot), GOMAXPROCS: '1' }
   const env = { ...job.env, ...beside }
   const end = await runJob({ ...job, env }, (report) => results.add(report))
   if (end.output) console.log(`${job.name} also printed:\n${end.output}\n`)
-  seconds.set(job.name, end.seconds)
+  if (!isStopped) seconds.set(job.name, end.seconds)
   results.addJob(job.tier, end.seconds)
   return !end.hasFailed
 }
 
-for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => {
+// The run goes on to its end without further jobs, so that it ends what the stopped ones have left running.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  process.on(signal, () => {
+    isStopped = true
     stopJobs()
-    process.exit(1)
   })
 }
 
-for (const { name, jobs } of stages) {
+for (const { name, jobs, isBusy } of stages) {
+  if (isStopped) break
   const started = performance.now()
   const setUp = [...(process.argv.includes('all') ? [PACKAGES] : []), ...setUpFor(jobs)]
   const isReady = Promise.all(setUp.map((job) => run(job))).then((ends) => ends.every(Boolean))
-  const width = JOBS_PER_PROCESSOR * availableParallelism()
+  const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
   await runJobs({ jobs, width, seconds, isReady, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }
 await writeSeconds(seconds)
-process.exitCode = results.end() ? 0 : 1
+const hasPassed = results.end()
+if (isStopped) console.log('The run was stopped before its end.')
+process.exitCode = hasPassed && !isStopped ? 0 : 1

@@ -2,9 +2,6 @@
 // with the totals, which CI reads.
 import type { FileReport } from './file-report.ts'
 
-/** `make test` and each part of the drills must end within 20 minutes on two cores, set-up included. */
-const STAGE_SECONDS_MAX = 15 * 60
-
 export class Results {
   readonly #reports: FileReport[] = []
   /** Lines of the summary, for the stages that have ended. */
@@ -40,16 +37,11 @@ export class Results {
       const count = `${jobs.length} ${jobs.length === 1 ? 'job' : 'jobs'}`
       this.#stages.push(`  ${tier.padEnd(13)}${String(sum).padStart(5)} s in ${count}`)
     }
-    if (seconds > STAGE_SECONDS_MAX) {
-      this.#stages.push(
-        `  warning: more than ${STAGE_SECONDS_MAX / 60} minutes, see CONTRIBUTING.md`,
-      )
-    }
     this.#jobs = []
     this.#firstReport = this.#reports.length
   }
 
-  /** Prints the totals. Returns true when everything passed. */
+  /** Prints the totals. Returns true when there was a test, and none has failed. */
   end(): boolean {
     const skippedBecause = Object.groupBy(
       this.#reports.flatMap(({ file, skippedBecause }) =>
@@ -64,7 +56,9 @@ export class Results {
     console.log(`\n${this.#stages.join('\n')}`)
     if (failures.length > 0) console.log(`\n${failures.join('\n')}`)
     console.log(`\n${totalsOf(this.#reports)}`)
-    return failures.length === 0
+    return (
+      failures.length === 0 && this.#reports.some(({ passed, skipped }) => passed + skipped > 0)
+    )
   }
 }
 

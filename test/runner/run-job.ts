@@ -1,11 +1,12 @@
-// Runs one job as a process. Tests send reports (send-reports.ts). A job without tests counts as one test, and so
-// does a process that ends before its last report.
+// Runs one job as a process. Tests send reports (send-reports.ts). A check counts as one test, and so does a
+// process that ends before its last report.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { delimiter, join } from 'node:path'
 import { ROOT } from '../support/repository/source.ts'
 import type { FileReport } from './file-report.ts'
-import type { Job } from './jobs.ts'
+import { type Job, needsRoot } from './jobs.ts'
+import { endLeftProcesses, markAsJob, removeLeftNamespaces } from './leftovers.ts'
 
 /** A job that takes longer hangs, and is ended. The set-up has no limit, because it may build Go programs. */
 const LIMIT_MS = 20 * 60_000
@@ -26,8 +27,11 @@ const ENV = {
 
 const running = new Set<ChildProcess>()
 
+/** `node --test` disposes of nothing after SIGTERM either, and ignores it while it computes. */
+const STOP_SIGNAL = 'SIGKILL'
+
 export function stopJobs(): void {
-  for (const child of running) child.kill('SIGTERM')
+  for (const child of running) child.kill(STOP_SIGNAL)
 }
 
 export interface JobEnd {
@@ -39,11 +43,19 @@ export interface JobEnd {
 
 export async function runJob(job: Job, onReport: (report: FileReport) => void): Promise<JobEnd> {
   const started = performance.now()
-  const [command = '', ...args] = job.argv
+  // A package that the set-up installs may start a service, which must stay.
+  const [command = '', ...args] = job.tier === 'set-up' ? job.argv : markAsJob(job.argv)
   const env = { ...ENV, ...job.env }
   const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const
   const timeout = job.tier === 'set-up' ? undefined : LIMIT_MS
-  const child = spawn(command, args, { cwd: ROOT, env, stdio: [...stdio], timeout })
+  const child = spawn(command, args, {
+    cwd: ROOT,
+    env,
+    stdio: [...stdio],
+    timeout,
+    killSignal: STOP_SIGNAL,
+  })
+  const closed = once(child, 'close')
   running.add(child)
   let output = ''
   for (const stream of [child.stdout, child.stderr]) {
@@ -61,19 +73,24 @@ export async function runJob(job: Job, onReport: (report: FileReport) => void): 
     reports.push({ ...report, file: name.startsWith(report.file) ? name : report.file })
     onReport(reports.at(-1)!)
   })
-  const [code, signal] = await once(child, 'close')
+  const [code, signal] = await once(child, 'exit')
   running.delete(child)
+  // A process that is left may keep the job's output open.
+  await endLeftProcesses()
+  if (code !== 0 && needsRoot(job)) await removeLeftNamespaces()
+  await closed
 
   const seconds = (performance.now() - started) / 1000
-  const hasFailures = reports.some(({ failures }) => failures.length > 0)
-  // After SIGTERM, `node --test` may end with the code 0 and without a report.
-  const hasFailed = code !== 0 || child.killed
-  if (reports.length === 0 || (hasFailed && !hasFailures)) {
-    const how = child.killed
-      ? 'was stopped before its end'
-      : `ended with ${signal ?? `code ${code}`}`
-    const failures = hasFailed ? [`✖ ${job.name} ${how}`] : []
-    const passed = hasFailed ? 0 : 1
+  let failure: string | undefined
+  if (child.killed) failure = 'was stopped before its end'
+  else if (code !== 0) failure = `ended with ${signal ?? `code ${code}`}`
+  else if (reports.length === 0 && job.expects === 'tests') failure = 'ran no test'
+
+  const hasFailed = failure !== undefined
+  const isExplained = !child.killed && reports.some(({ failures }) => failures.length > 0)
+  if (reports.length === 0 || (hasFailed && !isExplained)) {
+    const failures = hasFailed ? [`✖ ${job.name} ${failure}`] : []
+    const passed = hasFailed || job.expects ? 0 : 1
     const nothingElse = { skipped: 0, figures: [], skippedBecause: [] }
     onReport({ file: job.name, passed, seconds, failures, ...nothingElse })
   }

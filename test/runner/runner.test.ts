@@ -57,6 +57,18 @@ test('a tier runs a drill only when an argument names its file', () => {
   assert.deepEqual(namesFor('nodes', 'proxies'), ['test/nodes/proxies.test.ts'])
 })
 
+test('the guests of a part get a processor each', () => {
+  const stages = selectStages(['drills', 'layer2'], FILES)
+  assert.ok(typeof stages !== 'string')
+  for (const { jobs, isBusy = false } of stages)
+    assert.deepEqual(new Set(jobs.map(({ tier }) => tier === 'guest')), new Set([isBusy]))
+})
+
+test('a run without any test fails', (t) => {
+  t.mock.method(console, 'log', () => {})
+  assert.equal(new Results().end(), false)
+})
+
 test('a drill with kubelets runs alone', () => {
   assert.equal(testFile('test/containerlab/two-makes.test.ts').isAlone, true)
   assert.equal(testFile('test/cluster/outage.test.ts').isAlone, false)
@@ -66,6 +78,8 @@ for (const [args, says] of [
   [['drills', 'topologys'], '"topologys" is no part, and selects no file'],
   [['drills', 'frr', 'imagez'], '"imagez" is no part, and selects no file'],
   [['net', 'kube/source'], '"kube/source" is no tier, and selects no file'],
+  [['drills', '--help'], '"--help" runs no test'],
+  [['all', '-v'], '"-v" runs no test'],
   [[], 'the arguments select no test'],
 ] as const) {
   test(`the arguments "${args.join(' ')}" are rejected`, () =>

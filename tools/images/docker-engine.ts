@@ -5,7 +5,7 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { holdLock, startDetached } from '../lab/process.ts'
+import { holdLock, JOB_VARIABLE, startDetached } from '../lab/process.ts'
 import { until } from '../lab/until.ts'
 import { cacheDir } from '../setup/cache-dir.ts'
 import { anyExists, DOCKERD } from '../setup/packages.ts'
@@ -72,7 +72,9 @@ async function start(dir: string, host: string, say: (line: string) => void): Pr
   await rm(log, { force: true })
   await makeHeavyGroup()
   const keeper = ['sh', '-c', KEEPER, 'docker-keeper', join(dir, 'users')]
-  await startDetached(log, [...keeper, await dockerd(), ...engineFlags(dir, host)])
+  // The engine also serves other processes, so it must not end with the test that starts it.
+  const shared = ['env', `--unset=${JOB_VARIABLE}`]
+  await startDetached(log, [...shared, ...keeper, await dockerd(), ...engineFlags(dir, host)])
   try {
     await until('the Docker engine answers', () => isEngineUp(host), { timeoutMs: 60_000 })
   } catch (error) {

@@ -13,8 +13,8 @@ export interface InterfaceSpec {
   mtu?: number
 }
 
-/** Matches the names from `uniquePrefix`, and finds the process that made the namespace. */
-const OWNED = /^[a-z]+p(\d+)x\d+-/
+/** Matches the names from `uniquePrefix`, also with containerlab's start, and finds the process that made the namespace. */
+const OWNED = /^(?:clab-)?[a-z]+p(\d+)x\d+-/
 let counter = 0
 
 /** A prefix that no other run uses. The next run removes the namespaces that a crashed process left. */
@@ -178,7 +178,7 @@ export async function openNet(prefix: string): Promise<Net> {
   // No dash in a prefix: "a-" would also match the namespaces of a lab "a-b".
   if (!/^[a-z][a-z0-9]*$/.test(prefix))
     throw new Error(`lab prefix "${prefix}": a to z, 0 to 9 only`)
-  await removeNamespaces(await namespaces(isOrphan))
+  await removeOrphanNamespaces()
   const left = await namespaces((id) => id.startsWith(`${prefix}-`))
   if (left.length > 0) {
     throw new Error(`lab "${prefix}" is up already (${left.join(', ')}): take it down first`)
@@ -221,6 +221,11 @@ function portName(netns: Netns, ifname: string): string {
   const name = `${netns.name}.${ifname}`
   if (name.length > 15) throw new Error(`"${name}" is too long for an interface name (15)`)
   return name
+}
+
+/** Removes the namespaces of processes that have ended without doing so. */
+export async function removeOrphanNamespaces(): Promise<void> {
+  await removeNamespaces(await namespaces(isOrphan))
 }
 
 function isOrphan(id: string): boolean {

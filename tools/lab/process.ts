@@ -6,6 +6,9 @@ import { readFileSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
 import { until } from './until.ts'
 
+/** The test runner ends every process that has this variable when the job that it names has ended. */
+export const JOB_VARIABLE = 'FERRULE_TEST_JOB'
+
 /** The state letter in /proc/PID/stat; undefined when there is no such process. */
 function stateOf(pid: number): string | undefined {
   try {
