@@ -115,6 +115,7 @@ export const readFailure = ({ status, message }: Pick<WatchFailure, 'status' | '
 
 /** A person waits for the answer, so an error that will hardly change ends the list at once. */
 function isFinal({ status, failures }: WatchFailure): boolean {
-  const mayPass = status === 410 || status === 429 || (status !== undefined && status >= 500)
+  // The client has already repeated a request that ends with 429.
+  const mayPass = status === 410 || (status !== undefined && status >= 500)
   return !mayPass || failures >= ATTEMPTS_MAX
 }

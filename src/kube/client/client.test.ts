@@ -8,9 +8,11 @@ import {
   startFakeApiServer,
 } from '../../../test/support/api-server/fake-api-server.ts'
 import { openAccess } from '../../../test/support/api-server/open-access.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import { describe } from '../../net/describe.ts'
+import { sendWrite } from '../write/write.ts'
 import { ApiError } from './api-error.ts'
-import { openClient } from './client.ts'
+import { type ApiRequest, type Client, openClient } from './client.ts'
 import type { Access } from './credentials.ts'
 
 const TOKEN = 'Bearer top-secret'
@@ -169,7 +171,7 @@ async function pausedClient(seconds: string) {
     else reject(response, 429, 'TooManyRequests', 'try later', { 'retry-after': seconds })
     return true
   }
-  await failureOf(client.request({ path: PEERS }))
+  await failureOf(client.request({ path: PEERS, repeatAfter: [] }))
   const close = async () => {
     client[Symbol.dispose]()
     await server[Symbol.asyncDispose]()
@@ -197,6 +199,84 @@ test('during a long pause, sends only urgent requests and those for other resour
   await client.request({ path: PEERS, isUrgent: true })
   await client.request({ path: '/api/v1/services', timeoutMs: 10_000 })
   assert.equal(server.asked.length, 3)
+})
+
+interface Busy {
+  readonly status?: number
+  readonly retryAfter?: string | undefined
+  /** The number of requests that the server rejects. Absent: all. */
+  readonly times?: number
+}
+
+async function busyClient({ status = 429, retryAfter, times = Number.POSITIVE_INFINITY }: Busy) {
+  const server = await startFakeApiServer()
+  const client = openClient(openAccess(server.url))
+  const headers = retryAfter === undefined ? {} : { 'retry-after': retryAfter }
+  server.intercept = (_, response) => {
+    if (server.asked.length > times)
+      reply(response, 200, { metadata: { resourceVersion: '1' }, items: [] })
+    else reject(response, status, 'Busy', 'storage is (re)initializing', headers)
+    return true
+  }
+  const close = async () => {
+    client[Symbol.dispose]()
+    await server[Symbol.asyncDispose]()
+  }
+  return { client, server, [Symbol.asyncDispose]: close }
+}
+
+for (const [name, ask] of [
+  ['a read', (client) => client.request({ path: PEERS })],
+  ['a POST', (client) => client.request({ method: 'POST', path: PEERS, body: {} })],
+  ['a list in parts', (client) => Array.fromAsync(client.list({ path: PEERS }))],
+  ['a request for lines', (client) => Array.fromAsync(client.lines({ path: PEERS }))],
+] satisfies [string, (client: Client) => Promise<unknown>][]) {
+  test(`repeats ${name} until the server has filled its cache`, async () => {
+    await using busy = await busyClient({ retryAfter: '0.01', times: 2 })
+    await ask(busy.client)
+    assert.equal(busy.server.asked.length, 3)
+  })
+}
+
+for (const [name, answer, request, attempts] of [
+  ['429', { retryAfter: '0' }, {}, 11],
+  ['503 with a time', { status: 503, retryAfter: '0' }, {}, 11],
+  ['503 without a time', { status: 503 }, {}, 1],
+  ['504, after which a write may still take effect', { status: 504, retryAfter: '0' }, {}, 1],
+  ['429 with a pause beyond the time limit', { retryAfter: '20' }, { timeoutMs: 10_000 }, 1],
+  ['429 for a caller that repeats it', { retryAfter: '0' }, { repeatAfter: [] }, 1],
+] satisfies [string, Busy, Partial<ApiRequest>, number][]) {
+  test(`reports a lasting ${name} after attempt ${attempts}`, async () => {
+    await using busy = await busyClient(answer)
+    const error = await failureOf(busy.client.request({ path: PEERS, ...request }))
+    assert.match(error.message, /Busy: storage is \(re\)initializing$/)
+    assert.equal(busy.server.asked.length, attempts)
+  })
+}
+
+test('repeats a request after the 429 of a proxy that names no time', async () => {
+  await using busy = await busyClient({ times: 1 })
+  await busy.client.request({ path: PEERS })
+  assert.equal(busy.server.asked.length, 2)
+})
+
+test('a signal ends the wait for the next attempt', async () => {
+  await using busy = await busyClient({ retryAfter: '25' })
+  const stop = new AbortController()
+  const failure = failureOf(busy.client.request({ path: PEERS, signal: stop.signal }))
+  await eventually(() => assert.equal(busy.client.requests.get('GET bgppeers 429'), 1))
+  stop.abort()
+  assert.equal((await failure).name, 'AbortError')
+  assert.deepEqual([...busy.client.requests], [['GET bgppeers 429', 1]])
+})
+
+test('does not repeat a write when the Lease was lost during the pause', async () => {
+  await using busy = await busyClient({ retryAfter: '0.01', times: 1 })
+  const { client, server } = busy
+  const fence = { leftMs: () => (server.asked.length === 0 ? 60_000 : 0) }
+  const write = sendWrite({ client, fence }, { method: 'PATCH', path: `${PEERS}/a`, body: {} })
+  assert.match(describe(await failureOf(write)), /another controller leads$/)
+  assert.equal(server.asked.length, 1)
 })
 
 test('gives up a connection attempt sooner than a request', async (t) => {

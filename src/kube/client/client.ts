@@ -1,10 +1,16 @@
-// Sends JSON requests to the API server over connections that stay open, and counts them. Callers decide what
-// a failure means.
+// Sends JSON requests to the API server over connections that stay open, and counts them. When the server demands
+// a pause, the client waits and asks again, as client-go does. Callers decide what any other failure means.
 import { finished, pipeline, type Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createGunzip } from 'node:zlib'
 import { TimeLimit } from '../../tasks/time-limit.ts'
-import { ApiError, type ErrorResponse, noAnswer, parseErrorResponse } from './api-error.ts'
+import {
+  ApiError,
+  type ErrorResponse,
+  isStatus,
+  noAnswer,
+  parseErrorResponse,
+} from './api-error.ts'
 import { Connection, type ConnectionError } from './connection.ts'
 import type { Access, ClientTls, Credentials } from './credentials.ts'
 import { parseExact, printExact } from './exact-json.ts'
@@ -19,11 +25,12 @@ export interface ApiRequest {
   readonly body?: unknown
   /** The kind of PATCH. `apply` needs `fieldManager` in the query. */
   readonly patch?: keyof typeof CONTENT_TYPES
+  /** The limit for all attempts together, with the pauses between them. */
   readonly timeoutMs?: number
   /** The limit for opening a connection, if the request needs a new one. */
   readonly connectMs?: number
   readonly signal?: AbortSignal
-  /** Called when the request leaves, which may be long after the call. When it throws, nothing is sent. */
+  /** Called each time the request leaves, which may be long after the call. When it throws, nothing is sent. */
   readonly beforeSending?: () => void
   /** Called when the server has accepted the request, before the body of its answer. */
   readonly onAccepted?: () => void
@@ -35,6 +42,8 @@ export interface ApiRequest {
   readonly exact?: boolean
   /** Sent even while the server demands a pause. For a small request that saves the server many others. */
   readonly isUrgent?: true
+  /** The client asks again after these answers. Absent: both. A caller that repeats the request itself leaves them out. */
+  readonly repeatAfter?: readonly (429 | 503)[]
 }
 
 export interface Client extends Disposable {
@@ -74,6 +83,10 @@ const LINE_MAX = 16 * 1024 * 1024
 const CONNECT_MS = 5_000
 /** A proxy may demand a pause of hours. */
 const PAUSE_MAX_MS = 30_000
+/** The API server names a time with each 429, but a proxy may not. */
+const PAUSE_MS = 1_000
+/** client-go has the same limit (`maxRetries` in rest/request.go). */
+const REPEATS_MAX = 10
 
 export function openClient(access: Access): Client {
   return new KubeClient(access)
@@ -91,8 +104,8 @@ class KubeClient implements Client {
   #answeredAt = 0
   readonly #onBack = new Set<() => void>()
   /**
-   * The last answer that demanded a pause (`Retry-After` of a 429 or 503), by resource. The server also answers so while
-   * it cannot fill its cache of one kind, and serves all others.
+   * The last answer that demanded a pause (`Retry-After` of a 429 or 503), by resource. The server also answers so until
+   * it has filled its cache of one kind, and serves all others meanwhile.
    */
   readonly #pauses = new Map<string, { readonly until: number; readonly response: ErrorResponse }>()
 
@@ -110,7 +123,9 @@ class KubeClient implements Client {
       const text = await readBody(response)
       return (request.exact ? parseExact(text) : JSON.parse(text)) as T
     } catch (error) {
-      const isAlone = limit.isOver && method !== 'GET' && this.#answeredAt > sentAt
+      // After a pause the last attempt had only the rest of the time, so its silence says nothing about webhooks.
+      const hasWaited = (this.#pauses.get(resourceOf(request.path))?.until ?? 0) > sentAt
+      const isAlone = limit.isOver && method !== 'GET' && this.#answeredAt > sentAt && !hasWaited
       if (isAlone && !request.signal?.aborted) throw noAnswer(nameOf(request), timeoutMs)
       throw this.#failed(request, error, limit.isOver)
     }
@@ -163,10 +178,9 @@ class KubeClient implements Client {
     this.#connection?.[Symbol.dispose]()
   }
 
-  /** Throws the server's rejection at once when the pause is longer than the request may take. */
-  async #waitForPause(request: ApiRequest): Promise<void> {
-    const { signal, timeoutMs = TIMEOUT_MS, isUrgent = false } = request
-    const deadline = performance.now() + timeoutMs
+  /** Throws the server's rejection at once when the pause lasts beyond the deadline. */
+  async #waitForPause(request: ApiRequest, deadline: number): Promise<void> {
+    const { signal, isUrgent = false } = request
     // While this request waits, an answer to another one may demand more.
     while (!isUrgent) {
       const pause = this.#pauses.get(resourceOf(request.path))
@@ -180,9 +194,9 @@ class KubeClient implements Client {
   }
 
   #noteRejection({ path }: ApiRequest, response: ErrorResponse): void {
-    const { status, retryAfterMs = 0 } = response
-    if ((status !== 429 && status !== 503) || retryAfterMs === 0) return
-    const until = performance.now() + Math.min(retryAfterMs, PAUSE_MAX_MS)
+    const pauseMs = pauseMsOf(response)
+    if (!pauseMs) return
+    const until = performance.now() + Math.min(pauseMs, PAUSE_MAX_MS)
     const resource = resourceOf(path)
     if (until > (this.#pauses.get(resource)?.until ?? 0))
       this.#pauses.set(resource, { until, response })
@@ -203,9 +217,23 @@ class KubeClient implements Client {
     for (const listener of [...this.#onBack]) listener()
   }
 
-  /** Resolves with the head of a 2xx answer, and throws any other answer as an `ApiError`. */
+  /** A server that demands a pause has not carried the request out, so even a POST may be repeated. */
   async #answer(request: ApiRequest): Promise<Readable> {
-    await this.#waitForPause(request)
+    const { timeoutMs = TIMEOUT_MS, repeatAfter = [429, 503] } = request
+    const deadline = performance.now() + timeoutMs
+    for (let repeats = 0; ; repeats++) {
+      await this.#waitForPause(request, deadline)
+      try {
+        return await this.#attempt(request)
+      } catch (error) {
+        const mayRepeat = isStatus(error, ...repeatAfter) && pauseMsOf(error) !== undefined
+        if (!mayRepeat || repeats === REPEATS_MAX) throw error
+      }
+    }
+  }
+
+  /** Resolves with the head of a 2xx answer, and throws any other answer as an `ApiError`. */
+  async #attempt(request: ApiRequest): Promise<Readable> {
     const credentials = await this.#access.credentials()
     const response = await this.#send(request, credentials).catch((error: unknown) => {
       this.#count(request, 'error')
@@ -279,6 +307,12 @@ class KubeClient implements Client {
     const key = `${method} ${resourceOf(path)} ${code}`
     this.requests.set(key, (this.requests.get(key) ?? 0) + 1)
   }
+}
+
+/** The pause that an answer demands. A 503 without a time is an outage. */
+function pauseMsOf({ status, retryAfterMs }: ErrorResponse): number | undefined {
+  if (status === 429) return retryAfterMs ?? PAUSE_MS
+  return status === 503 ? retryAfterMs : undefined
 }
 
 const nameOf = ({ method = 'GET', path }: ApiRequest): string => `${method} ${path}`

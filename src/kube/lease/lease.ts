@@ -59,6 +59,11 @@ interface LeaseObject {
 const IS_RIVAL = hasWritten('f:renewTime')
 /** How often a leader checks a stand-by that is late. */
 const CHECK_MS = 250
+/**
+ * A renewal does not wait for a busy server, because another leader would begin with a pass over everything. The election
+ * decides when to ask again.
+ */
+const URGENT = { isUrgent: true, repeatAfter: [] } as const
 
 export function openLease(options: LeaseOptions): Lease {
   return new Lease(options)
@@ -248,7 +253,7 @@ export class Lease implements Fence, AsyncDisposable {
       const lease = await client.request<LeaseObject>({
         path,
         timeoutMs: this.#timeoutMs,
-        isUrgent: true,
+        ...URGENT,
         ...(signal ? { signal } : {}),
       })
       this.#seeRival(lease)
@@ -289,8 +294,7 @@ export class Lease implements Fence, AsyncDisposable {
       path: pathOf(LEASES, { namespace, ...(resourceVersion ? { name } : {}) }),
       body: { apiVersion, kind: 'Lease', metadata, spec },
       timeoutMs: this.#timeoutMs,
-      // Another leader would begin with a pass over everything.
-      isUrgent: true,
+      ...URGENT,
     })
     return { kind: 'written', lease: this.#note(lease), sentAt }
   }

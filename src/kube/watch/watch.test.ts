@@ -237,7 +237,7 @@ for (const [protocol, serverOptions] of protocols) {
       ['list', (query: URLSearchParams) => !query.has('watch')],
       ['watch', (query: URLSearchParams) => query.has('watch')],
     ] as const) {
-      for (const status of [410, 429, 500, 503]) {
+      for (const status of [410, 500, 503]) {
         test(`continues after a ${what} was answered with ${status}`, async () => {
           const intercept = rejecting(2, isMeant, status)
           await using running = await watching(['a'], { intercept })
@@ -253,6 +253,15 @@ for (const [protocol, serverOptions] of protocols) {
           assert.match(copy.failures[0]!, new RegExp(`GET ${NODES}: ${status} `))
         })
       }
+
+      test(`counts a ${what} that is answered with 429 as one failure when the client gives up`, async () => {
+        await using running = await watching(['a'], { intercept: rejecting(13, isMeant, 429) })
+        const { server, copy } = running
+        await isOpen(server)
+        server.put(NODES, node('b'))
+        await copy.becomes('a', 'b')
+        assert.equal(copy.failures.length, 1)
+      })
     }
 
     test('continues after an ERROR event and after an unreadable line', async () => {

@@ -55,6 +55,8 @@ export interface ListWatchOptions extends WatchSettings {
 /** The API server itself ends a list after 60 s. */
 const LIST_MS = 120_000
 const RECOVERY_MS = 1_000
+/** The client waits for a busy server. A 503 is an outage, which the steps have to count. */
+const REPEATS = { repeatAfter: [429] } as const
 
 export async function watch(options: ListWatchOptions): Promise<void> {
   const watcher = new Watcher(options)
@@ -170,7 +172,8 @@ export class Watcher {
     const query = { labelSelector, fieldSelector, ...versionOf(from) }
     const both = AbortSignal.any([signal, AbortSignal.timeout(LIST_MS)])
     let next: WatchAction | undefined
-    for await (const part of client.list<VersionedObject>({ path, query, exact, signal: both })) {
+    const request = { path, query, exact, signal: both, ...REPEATS }
+    for await (const part of client.list<VersionedObject>(request)) {
       next = this.#dispatch({ kind: 'listed', part })
     }
     return next
@@ -205,7 +208,8 @@ export class Watcher {
         timeoutSeconds,
       }
       const both = AbortSignal.any([signal, stop.signal])
-      for await (const lines of client.lines({ path, query, onAccepted, signal: both })) {
+      const request = { path, query, onAccepted, signal: both, ...REPEATS }
+      for await (const lines of client.lines(request)) {
         for (const line of lines) {
           instead = this.#dispatch(parseLine(line, exact ? parseExact : JSON.parse))
           if (instead) return instead

@@ -115,7 +115,8 @@ export class Events implements AsyncDisposable {
   async #write(kind: 'create' | 'count', event: RecordedEvent): Promise<void> {
     const { client } = this.#options
     const { namespace } = event.involved
-    const limits = { timeoutMs: TIMEOUT_MS, signal: this.#stop.signal }
+    // `#retry` repeats the request, and for longer than the client would.
+    const limits = { timeoutMs: TIMEOUT_MS, signal: this.#stop.signal, repeatAfter: [] }
     const create = () =>
       client.request({
         method: 'POST',
