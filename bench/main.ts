@@ -20,6 +20,10 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['cluster', async () => (await import('./cluster/main.ts')).bench],
   ['light', async () => (await import('./cluster/light.ts')).bench],
   ['vip', async () => (await import('./vip.ts')).bench],
+  ['vip-moves', async () => (await import('./vip-moves.ts')).bench],
+  ['vip-keepalived', async () => (await import('./vip-keepalived.ts')).bench],
+  ['handover', async () => (await import('./handover.ts')).bench],
+  ['pod-ends', async () => (await import('./pod-ends.ts')).bench],
   ['gossip-faults', async () => (await import('./gossip-faults.ts')).bench],
   ['long-run', async () => (await import('./cluster/long-run.ts')).bench],
   ['bfd', async () => (await import('./bfd.ts')).bench],
@@ -32,23 +36,8 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['layer2-failover', async () => (await import('./layer2-failover.ts')).bench],
   ['large-cluster', async () => (await import('./large-cluster/new-service.ts')).bench],
 ])
-/** These take minutes, and have no budget: they run only by name. */
-const BY_NAME = [
-  'cluster',
-  'light',
-  'vip',
-  'gossip-faults',
-  'long-run',
-  'bfd',
-  'restarts',
-  'leader',
-  'history',
-  'webhook',
-  'gossip',
-  'layer2-spread',
-  'layer2-failover',
-  'large-cluster',
-]
+/** These run without a name. The others take minutes each. */
+const USUAL = ['pass', 'speaker', 'first-route', 'layer2', 'election', 'scrape', 'memory', 'folder']
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -69,11 +58,10 @@ if (unknown.length > 0) {
 
 const say = (line: string) => process.stderr.write(`bench: ${line}\n`)
 const wants = (name: string) => values.only.some((text) => name.includes(text))
-const all = [...BENCHES.keys()].filter((name) => !BY_NAME.includes(name))
 const started = performance.now()
 const results: Record<string, Row[]> = {}
 const skipped: string[] = []
-for (const name of positionals.length > 0 ? positionals : all) {
+for (const name of positionals.length > 0 ? positionals : USUAL) {
   const bench = await BENCHES.get(name)!()
   const why = await bench.whyNot?.()
   if (why !== undefined) {

@@ -1,11 +1,10 @@
-// Drill: random. Runs the random drill from a new seed. SEED=… repeats a run, and `node test/cluster/drill.ts SEED STEPS`
-// prints each step of it.
+// Drill: random. Drawn steps on a cluster of three nodes. ROUNDS=… and SEED=… choose others.
 import { after, before, suite, test } from 'node:test'
 import { SEED } from '../support/harness/seed.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { type Drill, openDrill } from './support/drill.ts'
 
-const STEPS = 25
+const STEPS = Number(process.env.ROUNDS ?? 25)
 
 suite('a random drill', { skip: await skipWithoutCluster() }, () => {
   let drill: Drill

@@ -2,7 +2,6 @@
 // reach n3 through the tunnel. test/nodes has real kube-proxies.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { median } from '../../bench/measure.ts'
 import { bothOf, CLIENT, NODES, type NodeName } from '../nodes/support/network.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { assertWithinLimit } from '../support/harness/limit.ts'
@@ -108,30 +107,8 @@ suite('in two racks', { skip }, () => {
       for (let round = 0; round < 20; round++) await assertAlive(talks, 3_000)
     })
 
-    test(`${path}: a passed connection is almost as fast as a direct one`, {
-      timeout,
-    }, async (t) => {
-      await site.route('n1')
-      const talk = await site.connect(ROUTED.v4)
-      const speedThrough = async (first: NodeName) => {
-        await site.route(first)
-        return Number(await talk.send(100e6))
-      }
-      // The machine's speed drifts, so only two transfers in a row are comparable.
-      const ratios = []
-      for (let pair = 0; pair < 45; pair++) {
-        ratios.push((await speedThrough('n1')) / (await speedThrough(heir)))
-      }
-      talk.close()
-      assert.ok(ratios.every(Number.isFinite), 'the connection broke')
-      const value = median(ratios)
-      assertWithinLimit(t, {
-        what: `${path}, direct against passed`,
-        value,
-        // The kernel's cost of the tunnel varies with the machine, from 1.15 to 1.3.
-        limit: heir === 'n2' ? 1.25 : 1.4,
-        unit: 'times',
-      })
+    test(`${path}: a passed connection carries 100 MB`, { timeout }, async () => {
+      await assertAlive(await movedTalks(site, 'n1', heir), 100e6)
     })
   }
 

@@ -11,7 +11,7 @@ import { eventually } from '../../support/harness/eventually.ts'
 import type { Component } from '../../support/site/component-process.ts'
 import { type BgpNode, type Cluster, openCluster } from './cluster.ts'
 import { checkRoutes, checkStatuses } from './drill-checks.ts'
-import { type Absence, absencesOf, strangersOf } from './drill-judge.ts'
+import { absencesOf, strangersOf } from './drill-judge.ts'
 import {
   MARK,
   MARKED_ADVERTISEMENT,
@@ -32,18 +32,6 @@ const SIGNALS = ['SIGTERM', 'SIGKILL'] as const
 type Signal = (typeof SIGNALS)[number]
 const STATUS_KINDS = ['ServiceBGPStatus', 'BGPSessionState', 'ConfigurationState'] as const
 const UNREACHABLE = /what was known stays in force/
-
-export interface StepReport {
-  /** The same for every node, object and signal. */
-  readonly kind: string
-  readonly detail: string
-  /** From the end of the step until the router had the routes that the objects ask for, and no other. */
-  readonly routesMs: number
-  /** The same for the routes and all statuses. */
-  readonly settledMs: number
-  /** Routes that were missing although they should stand: only of nodes whose session the step ended. */
-  readonly absences: readonly Absence[]
-}
 
 interface Step {
   readonly kind: string
@@ -88,7 +76,7 @@ export class Drill implements AsyncDisposable {
   }
 
   /** Throws when something is not as it should be. The error names the step. */
-  async step(): Promise<StepReport> {
+  async step(): Promise<void> {
     const step = this.#random.oneOf(this.#steps())
     const { kind, detail = '', cuts = [], moves = [], replaces, run } = step
     const mark = this.#cluster.nodes[0]!.hearing.mark()
@@ -101,8 +89,7 @@ export class Drill implements AsyncDisposable {
       const isLate =
         replaces !== undefined && ended - began >= holdMsOf(replaces, GRACE_PERIOD_MS) - NOTICE_MS
       if (isLate) await this.#outlastDeletion(mistake)
-      const routesMs = (await this.#settles()) - ended
-      const settledMs = performance.now() - ended
+      await this.#settles()
       const after = this.#users.wanted()
       const absences = this.#cluster.nodes.flatMap(({ name: node, hearing }) => {
         const events = hearing.since(mark)
@@ -114,7 +101,6 @@ export class Drill implements AsyncDisposable {
       })
       const wrong = absences.filter(({ node }) => !isLate && !cuts.includes(node))
       assert.deepEqual(wrong, [], 'routes that should stand were missing')
-      return { kind, detail, routesMs, settledMs, absences }
     } catch (cause) {
       const meanwhile = mistake ? `, while ${mistake.name}` : ''
       throw new Error(`${kind}: ${detail}${meanwhile}`, { cause })
@@ -390,17 +376,15 @@ export class Drill implements AsyncDisposable {
     return [service, this.#random.oneOf(NAMES.filter((name) => name !== node))]
   }
 
-  /** Waits until routes and statuses show what the objects ask for. Resolves with the time when the routes did. */
-  async #settles(): Promise<number> {
+  /** Waits until routes and statuses show what the objects ask for. */
+  async #settles(): Promise<void> {
     await eventually(() => {
       for (const [node, { isUp }] of this.#formerHearings) {
         assert(!isUp, `the router still has a session with the former address of ${node}`)
       }
       checkRoutes(this.#cluster, this.#users)
     }, PATIENCE_MS)
-    const routesAt = performance.now()
     await eventually(() => checkStatuses(this.#cluster, this.#users), PATIENCE_MS)
-    return routesAt
   }
 }
 

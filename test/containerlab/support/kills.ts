@@ -1,5 +1,5 @@
 // Ends a node's Pod or one of its containers in several ways, and reads how each router changes the node's
-// routes. The tests limit the times, and kills-measure.ts prints a table of them.
+// routes. The tests limit the times, and bench/pod-ends.ts prints a table of them.
 import assert from 'node:assert/strict'
 import { bareAddress, legOf } from '../../../tools/lab/topology.ts'
 import type { Fleet } from './fleet.ts'

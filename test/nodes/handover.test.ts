@@ -1,23 +1,26 @@
-// Every change of the nodes that announce an address, on real kubelets in two racks, first with the hand-over and then without
+// Drill: handover. Every change of the nodes that announce an address, on real kubelets in two racks, first with the hand-over and then without
 // it. Without it the changes must break connections, or the first half would show nothing. That half comes last, because broken
 // connections stay in conntrack, and disturb later ones with the same port.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { EXCLUDE_FROM_LB } from '../../../src/api/annotations.ts'
-import { eventually } from '../../support/harness/eventually.ts'
-import { type StepContext, type Story, story } from '../../support/harness/story.ts'
-import { skipWithoutNodes } from './cluster.ts'
-import { NODES, TWO_RACKS } from './network.ts'
-import type { ProxyMode } from './node-files.ts'
-import { judgeResets, losePower, resetsText } from './power-loss.ts'
-import { LOCAL, OWN, speakersOf, without } from './speakers.ts'
-import type { Connection, TalkResult } from './talker.ts'
-import { openTalkingCluster, rowOf, type TalkingCluster, WITHOUT_POD } from './talking-cluster.ts'
+import { EXCLUDE_FROM_LB } from '../../src/api/annotations.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { type StepContext, type Story, story } from '../support/harness/story.ts'
+import { SEED } from '../support/harness/seed.ts'
+import { skipWithoutNodes } from './support/cluster.ts'
+import { NODES, TWO_RACKS } from './support/network.ts'
+import type { ProxyMode } from './support/node-files.ts'
+import { judgeResets, losePower, resetsText } from './support/power-loss.ts'
+import { LOCAL, OWN, speakersOf, without } from './support/speakers.ts'
+import type { Connection, TalkResult } from './support/talker.ts'
+import { openTalkingCluster, rowOf, type TalkingCluster, WITHOUT_POD } from './support/talking-cluster.ts'
 
 /** Chooses changes by their title. The others do not run. */
 const CHOSEN = new RegExp(process.env.STEPS ?? '')
 
-export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> {
+/** The fixed seed takes nftables, because the drill of the upgrade has iptables. */
+const proxyMode: ProxyMode = SEED % 2 === 0 ? 'iptables' : 'nftables'
+
   suite(`open connections, kube-proxy with ${proxyMode}`, {
     skip: await skipWithoutNodes(),
   }, () => {
@@ -204,4 +207,3 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
 
     step('the clients noticed what they should', verdicts.runSteps)
   })
-}

@@ -1,4 +1,0 @@
-// Drill: handover. No open connection breaks when nodes come and go, beside kube-proxy in the mode iptables.
-import { openConnectionsSuite } from './support/open-connections.ts'
-
-await openConnectionsSuite('iptables')
