@@ -53,8 +53,16 @@ async function measure(peerField: string, { quick, say }: BenchOptions): Promise
 function rowsOf(setUp: string, reactions: readonly KillReaction[]): Row[] {
   const groups = Map.groupBy(reactions, ({ how, router }) => `${setUp}, ${how}, ${router}`)
   const rows = [...groups].flatMap(([name, alike]): Row[] => [
-    { what: `${name}: route gone`, unit: 'ms', samples: alike.flatMap(({ lostMs }) => lostMs ?? []) },
-    { what: `${name}: route back`, unit: 'ms', samples: alike.flatMap(({ backMs }) => backMs ?? []) },
+    {
+      what: `${name}: route gone`,
+      unit: 'ms',
+      samples: alike.flatMap(({ lostMs }) => lostMs ?? []),
+    },
+    {
+      what: `${name}: route back`,
+      unit: 'ms',
+      samples: alike.flatMap(({ backMs }) => backMs ?? []),
+    },
   ])
   return rows.filter(({ samples }) => samples.length > 0)
 }
