@@ -1,4 +1,4 @@
-// Long. A thousand hostile requests and objects, some random and some grown from honest ones, for everything that
+// Up to a thousand hostile requests and objects, some random and some grown from honest ones, for everything that
 // strangers can reach. No request may stop the process, keep an honest one from its answer, or exceed the memory that
 // the manifests allow. SEED=… tries other ones.
 
@@ -18,10 +18,11 @@ import { ping, table } from './support/gossip/gossip-streams.ts'
 import { eventually } from './support/harness/eventually.ts'
 import { serviceYaml, temporaryFolder } from './support/harness/folder.ts'
 import { freePort } from './support/harness/free-port.ts'
+import { runCount } from './support/harness/seed.ts'
 import { ROOT, read } from './support/repository/source.ts'
 import { nodeAsShipped } from './support/site/component-process.ts'
 
-const ROUNDS = 25
+const ROUNDS = runCount({ usual: 4, all: 25 })
 const OF_EACH_SORT = 10
 const GOSSIP = { address: '127.90.1.1', port: await freePort() }
 const FLAGS = (await nodeAsShipped()).filter((word) => word.startsWith('--'))
@@ -111,7 +112,7 @@ async function send(to: { host: string; port: number; localAddress?: string }, b
   return Buffer.concat(parts)
 }
 
-test('a thousand hostile requests and objects', async (t) => {
+test(`${4 * OF_EACH_SORT * ROUNDS} hostile requests and objects`, async (t) => {
   const seed = Number(process.env.SEED ?? 6)
   t.diagnostic(`SEED=${seed}`)
   const random = seededRandom(seed)

@@ -15,7 +15,7 @@ import {
   metricsIn,
   ruleGroups,
 } from './support/monitoring/monitoring.ts'
-import { promtool, skipWithoutPromtool } from './support/monitoring/promtool.ts'
+import { promtool, skipWithoutPromtool, type Verdict } from './support/monitoring/promtool.ts'
 import { read } from './support/repository/source.ts'
 
 const PAGE = 'docs/alerts.md'
@@ -27,11 +27,12 @@ const KNOWN: ReadonlySet<string> = new Set([
   ),
 ])
 const unknownIn = (expr: string) => metricsIn(expr).filter((name) => !KNOWN.has(name))
+const ALERTS = alerts()
 const { panels, templating } = dashboard()
 const queries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
 
 test("all of MetalLB's alerts exist, and no name occurs twice", () => {
-  const names = alerts().map(({ alert }) => alert)
+  const names = ALERTS.map(({ alert }) => alert)
   assert.deepEqual(names, [...new Set(names)])
   const usage = [75, 85, 95].map((percent) => `MetalLBAddressPoolUsage${percent}Percent`)
   const known = ['MetalLBStaleConfig', 'MetalLBConfigNotLoaded', 'MetalLBAddressPoolExhausted']
@@ -44,7 +45,7 @@ test('the names of metrics are found in a PromQL expression', () => {
   assert.deepEqual(metricsIn(expr), ['a_b', 'e_f', 'g_h'])
 })
 
-for (const { alert, expr, labels, annotations, for: delay } of alerts()) {
+for (const { alert, expr, labels, annotations, for: delay } of ALERTS) {
   test(`${alert} uses existing metrics and has a runbook`, () => {
     assert.ok(metricsIn(expr).length > 0)
     assert.deepEqual(unknownIn(expr), [])
@@ -61,12 +62,7 @@ for (const { alert, expr, labels, annotations, for: delay } of alerts()) {
 
 test('every runbook belongs to an alert', () => {
   const headings = [...read(PAGE).matchAll(/^### (.*)$/gm)].map(([, name]) => name)
-  assert.deepEqual(
-    headings.toSorted(),
-    alerts()
-      .map(({ alert }) => alert)
-      .toSorted(),
-  )
+  assert.deepEqual(headings.toSorted(), ALERTS.map(({ alert }) => alert).toSorted())
 })
 
 test('the dashboard uses only existing metrics', () => {
@@ -105,12 +101,7 @@ test('the dashboard is in a ConfigMap that Grafana loads', () => {
 
 test('every alert has a case', () => {
   const tried = new Set(ALERT_CASES.map(({ alert }) => alert))
-  assert.deepEqual(
-    [...tried].toSorted(),
-    alerts()
-      .map(({ alert }) => alert)
-      .toSorted(),
-  )
+  assert.deepEqual([...tried].toSorted(), ALERTS.map(({ alert }) => alert).toSorted())
 })
 
 suite('promtool', { skip: await skipWithoutPromtool() }, () => {
@@ -125,7 +116,7 @@ suite('promtool', { skip: await skipWithoutPromtool() }, () => {
   test('accepts the rules', async () => {
     const { exitCode, lines } = await promtool(['check', 'rules', join(dir, 'rules.yaml')])
     assert.equal(exitCode, 0, lines.join('\n'))
-    assert.match(lines.join('\n'), new RegExp(`SUCCESS: ${alerts().length} rules found`))
+    assert.match(lines.join('\n'), new RegExp(`SUCCESS: ${ALERTS.length} rules found`))
   })
 
   test('accepts the queries of the dashboard', async () => {
@@ -135,30 +126,40 @@ suite('promtool', { skip: await skipWithoutPromtool() }, () => {
     assert.equal(exitCode, 0, lines.join('\n'))
   })
 
-  for (const [at, one] of ALERT_CASES.entries()) {
-    test(`${one.alert} fires only when it should (case ${at})`, async () => {
-      const { severity } = alerts().find(({ alert }) => alert === one.alert)!.labels
+  // One run for all cases, because promtool takes longer to start than to evaluate one. It names each alert that fails.
+  test('each alert fires only when it should', async () => {
+    const tests = ALERT_CASES.flatMap((one) => {
+      const { severity } = ALERTS.find(({ alert }) => alert === one.alert)!.labels
       const expected = [{ exp_labels: { severity, ...one.labels } }]
-      await writeFile(join(dir, `${at}.yaml`), stringify(ruleTest(one, expected)))
-      const { exitCode, lines } = await promtool(['test', 'rules', join(dir, `${at}.yaml`)])
-      assert.equal(exitCode, 0, lines.join('\n'))
+      return [ruleTest(one, one.fires, expected), ruleTest(one, one.quiet, [])]
     })
-  }
+    const { exitCode, lines } = await testRules('plain.yaml', tests)
+    assert.equal(exitCode, 0, lines.join('\n'))
+  })
 
-  for (const [at, one] of ALERT_CASES.entries()) {
-    test(`${one.alert} describes the problem (case ${at})`, async () => {
-      const [fired] = ruleTest(one, []).tests
-      const file = join(dir, `words-${at}.yaml`)
-      await writeFile(
-        file,
-        stringify({ ...ruleTest(one, []), rule_files: ['rules.yaml'], tests: [fired] }),
-      )
-      // The test expects no alert, so promtool fails and prints the one that fired.
-      const { exitCode, lines } = await promtool(['test', 'rules', file])
-      assert.notEqual(exitCode, 0)
-      const [, words = ''] = /description="((?:[^"\\]|\\.)*)"/.exec(lines.join('\n')) ?? []
-      assert.match(words, one.says)
-    })
+  test('each alert describes the problem', async () => {
+    // The tests expect no alert, so promtool fails and prints those that fired, in the order of the tests.
+    const tests = ALERT_CASES.map((one) => ruleTest(one, one.fires, []))
+    const { exitCode, lines } = await testRules('rules.yaml', tests)
+    assert.notEqual(exitCode, 0)
+    const failures = lines
+      .join('\n')
+      .split(/^ *alertname: /m)
+      .slice(1)
+    assert.deepEqual(
+      failures.map((text) => text.split(',')[0]),
+      ALERT_CASES.map(({ alert }) => alert),
+    )
+    for (const [at, { alert, says }] of ALERT_CASES.entries()) {
+      const [, words = ''] = /description="((?:[^"\\]|\\.)*)"/.exec(failures[at]!) ?? []
+      assert.match(words, says, `${alert} says: ${words}`)
+    }
+  })
+
+  async function testRules(rules: string, tests: readonly object[]): Promise<Verdict> {
+    const file = join(dir, `test-${rules}`)
+    await writeFile(file, stringify({ rule_files: [rules], evaluation_interval: '1m', tests }))
+    return await promtool(['test', 'rules', file])
   }
 })
 
@@ -176,18 +177,11 @@ function withoutWords() {
   }
 }
 
-function ruleTest({ alert, after: minutes, fires, quiet }: AlertCase, expected: object[]) {
-  const during = (series: AlertCase['fires'], exp_alerts: object[]) => ({
-    interval: '1m',
-    input_series: Object.entries(series).map(([name, values]) => ({ series: name, values })),
-    alert_rule_test: [{ eval_time: `${minutes}m`, alertname: alert, exp_alerts }],
-  })
-  return {
-    rule_files: ['plain.yaml'],
-    evaluation_interval: '1m',
-    tests: [during(fires, expected), during(quiet, [])],
-  }
-}
+const ruleTest = (one: AlertCase, series: AlertCase['fires'], exp_alerts: object[]): object => ({
+  interval: '1m',
+  input_series: Object.entries(series).map(([name, values]) => ({ series: name, values })),
+  alert_rule_test: [{ eval_time: `${one.after}m`, alertname: one.alert, exp_alerts }],
+})
 
 /** Replaces Grafana's variables by values. */
 const withValues = (expr: string): string =>

@@ -1,14 +1,15 @@
-// 200 drawn passwords in drawn wrong places of a folder: no command prints one. test/cluster/passwords.test.ts gives the
+// Drawn passwords in drawn wrong places of a folder: no command prints one. test/cluster/passwords.test.ts gives the
 // same passwords to FRR, an API server and the running processes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { execa } from 'execa'
 import { temporaryFolder } from './support/harness/folder.ts'
+import { runCount } from './support/harness/seed.ts'
 import { filesOf, findLeaks, plantPasswords } from './support/objects/drawn-passwords.ts'
 import { MAIN } from './support/repository/program.ts'
 
 test('no command prints a password of a folder, unless render is asked to', async () => {
-  const planted = await plantPasswords(200)
+  const planted = await plantPasswords(runCount({ usual: 40, all: 200 }))
   using folder = temporaryFolder(filesOf(planted))
   const outputOf = async (command: string): Promise<[string, string]> => {
     const argv = [MAIN, ...command.split(' '), '--objects', folder.dir]

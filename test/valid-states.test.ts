@@ -13,10 +13,11 @@ import type { ObjectChange } from '../src/kube/source.ts'
 import { HeldDeletions } from '../src/process/held-deletions.ts'
 import { WorldSnapshot } from '../src/process/snapshot.ts'
 import { type AdmissionResponse, reviewWrite } from '../src/webhook/review.ts'
+import { runCount } from './support/harness/seed.ts'
 import { NAMESPACE, raw } from './support/objects/build.ts'
 
 const GRACE_MS = 10_000
-const RUNS = Number(process.env.RUNS ?? 150)
+const RUNS = Number(process.env.RUNS ?? runCount({ usual: 20, all: 150 }))
 
 interface Written extends RawObject {
   readonly metadata: { name: string; namespace: string; annotations?: Record<string, string> }

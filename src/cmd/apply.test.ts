@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { execa } from 'execa'
 import { PEER, servingCluster } from '../../test/support/api-server/serving-cluster.ts'
 import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { runCommand } from '../../test/support/harness/run-command.ts'
 import { raw } from '../../test/support/objects/build.ts'
-import { MAIN } from '../../test/support/repository/program.ts'
 import { read } from '../../test/support/repository/source.ts'
 
 const PAGE = 'docs/operations/changes.md'
@@ -23,8 +22,8 @@ async function dryRun(objects: readonly object[], ...args: string[]) {
     config: JSON.stringify(config),
     'network.yaml': objects.map((object) => JSON.stringify(object)).join('\n---\n'),
   })
-  const argv = [MAIN, 'apply', '-f', 'network.yaml', '--dry-run', '--kubeconfig=config', ...args]
-  const result = await execa(process.execPath, argv, { cwd: files.dir, reject: false })
+  const places = ['-f', files.path('network.yaml'), '--kubeconfig', files.path('config')]
+  const result = await runCommand('apply', ...places, '--dry-run', ...args)
   assert.deepEqual(cluster.writes(), {})
   return result
 }

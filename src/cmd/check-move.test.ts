@@ -1,11 +1,10 @@
 // The remarks of `ferrule check` about the workloads of MetalLB. test/kube/check-move.test.ts has the cluster and its permissions.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { execa } from 'execa'
 import { parse, stringify } from 'yaml'
 import { serviceYaml, temporaryFolder } from '../../test/support/harness/folder.ts'
+import { runCommand } from '../../test/support/harness/run-command.ts'
 import { metallbController, metallbSpeaker } from '../../test/support/metallb/workloads.ts'
-import { MAIN } from '../../test/support/repository/program.ts'
 import { read } from '../../test/support/repository/source.ts'
 import { decideMove } from '../inspect/move/move.ts'
 import { type MoveRemark, remarksOnMetallb } from '../inspect/move/move-remarks.ts'
@@ -356,8 +355,10 @@ test('files are judged with the flags of their MetalLB, unless the user gives ot
     'web.yaml': serviceYaml('web').replace('type: LoadBalancer', '$&\n  loadBalancerClass: a'),
   })
   const check = async (...flags: string[]): Promise<MoveRemark[]> => {
-    const args = [MAIN, 'check', '--objects', folder.dir, '--json', ...flags]
-    return JSON.parse((await execa(process.execPath, args)).stdout)
+    const args = ['--objects', folder.dir, '--json', ...flags]
+    const { exitCode, stdout } = await runCommand('check', ...args)
+    assert.equal(exitCode, 0)
+    return JSON.parse(stdout)
   }
   const [plain, all, other] = await Promise.all([
     check(),

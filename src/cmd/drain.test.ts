@@ -3,9 +3,8 @@ import assert from 'node:assert/strict'
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { execa } from 'execa'
 import { temporaryFolder } from '../../test/support/harness/folder.ts'
-import { MAIN } from '../../test/support/repository/program.ts'
+import { runCommand } from '../../test/support/harness/run-command.ts'
 import { ROOT } from '../../test/support/repository/source.ts'
 import { type DrainFacts, reportDrain } from '../report/drain-condition.ts'
 
@@ -13,20 +12,19 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
   using files = temporaryFolder()
   const input = join(files.dir, 'input.yaml')
   await cp(join(ROOT, 'test/cases/drained-node-layer-2/input.yaml'), input)
-  async function ferrule(...args: string[]): Promise<string> {
-    const argv = [MAIN, ...args, '--objects', files.dir]
-    const { exitCode, all } = await execa(process.execPath, argv, { reject: false, all: true })
-    return `${exitCode} ${all}`
+  async function ferrule(name: string, ...args: string[]): Promise<string> {
+    const { exitCode, stdout, stderr } = await runCommand(name, ...args, '--objects', files.dir)
+    return `${exitCode} ${[stderr, stdout].filter(Boolean).join('\n')}`
   }
   assert.match(
     await ferrule('drain', 'n1', '--dry-run'),
     /^0 .*\ndefault\/only-here +stays.*\ndefault\/web +moves$/,
   )
-  assert.match(await ferrule('drain', 'n9'), /^2 .*has a Node "n9"/)
+  await assert.rejects(ferrule('drain', 'n9'), { name: 'UsageError', message: /has a Node "n9"/ })
   assert.doesNotMatch(await readFile(input, 'utf8'), /ferrule\.dev\/drain/)
-  assert.match(
-    await ferrule('drain', 'n1', '--timeout=0'),
-    /^1 .*keeps its label: its speaker has not reported/,
+  await assert.rejects(
+    ferrule('drain', 'n1', '--timeout=0'),
+    /^Error: .*keeps its label: its speaker has not reported/,
   )
   assert.match(await readFile(input, 'utf8'), /ferrule\.dev\/drain/)
 
@@ -67,10 +65,10 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
 
   for (const reworded of [undefined, 'Other words']) {
     await report({ causes: [{ because: 'drainLabel' }], waitsFor: 'layer2' }, reworded)
-    assert.match(
-      await ferrule('drain', 'n1', '--timeout=0'),
-      /^1 .*label: its layer 2 addresses have not moved yet$/s,
+    await assert.rejects(
+      ferrule('drain', 'n1', '--timeout=0'),
+      /^Error: .*label: its layer 2 addresses have not moved yet$/s,
     )
-    assert.match(await ferrule('undrain', 'n1', '--timeout=0'), /^1 .*has not reported that/)
+    await assert.rejects(ferrule('undrain', 'n1', '--timeout=0'), /^Error: .*has not reported that/)
   }
 })

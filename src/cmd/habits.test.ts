@@ -1,4 +1,4 @@
-// The habits of kubectl's users, with the program as they start it.
+// The habits of kubectl's users. Tests with standard input, signals or another name of the program start a process.
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -8,6 +8,7 @@ import { parse } from 'yaml'
 import { wrongFerrule } from '../../test/support/docs/ferrule-line.ts'
 import { eventually } from '../../test/support/harness/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/harness/folder.ts'
+import { type CommandResult, runCommand } from '../../test/support/harness/run-command.ts'
 import { MAIN } from '../../test/support/repository/program.ts'
 import { ROOT } from '../../test/support/repository/source.ts'
 import { COMMAND_GROUPS, COMMANDS, completeWords, FIRST_EXAMPLES } from './commands.ts'
@@ -28,6 +29,11 @@ after(() => files[Symbol.dispose]())
 const start = (args: string[], input = '', main = MAIN) =>
   execa(process.execPath, [main, ...args], { input, cwd: files.dir, reject: false })
 
+async function runWithFile(text: string, name: string, ...args: string[]): Promise<CommandResult> {
+  using own = temporaryFolder({ 'objects.yaml': text })
+  return await runCommand(name, ...args, '-f', own.path('objects.yaml'))
+}
+
 test('check reads files and standard input, and names the place of a mistake', async () => {
   const { stdout, exitCode } = await start(
     ['check', '-f', 'pool.yaml', '-f', '-', '-oyaml'],
@@ -41,11 +47,8 @@ test('check reads files and standard input, and names the place of a mistake', a
 
 for (const command of ['render', 'plan']) {
   test(`${command} names what it leaves out, and fails only with --strict`, async () => {
-    const args = [command, '-f-', '--node', 'n1']
-    const [usual, strict] = await Promise.all([
-      start(args, WRONG),
-      start([...args, '--strict'], WRONG),
-    ])
+    const usual = await runWithFile(WRONG, command, '--node', 'n1')
+    const strict = await runWithFile(WRONG, command, '--node', 'n1', '--strict')
     assert.match(usual.stderr, /^left out: IPAddressPool metallb-system\/a spec.addresses/)
     assert.deepEqual([usual.exitCode, strict.exitCode, strict.stdout], [0, 1, usual.stdout])
   })
@@ -96,13 +99,14 @@ test('ui serves a page with the verdict of status', async () => {
   }
   serving.kill('SIGINT')
   assert.deepEqual([headline.text, (await serving).exitCode], ['No node announces default/web', 0])
-  const { stdout, exitCode } = await start(['status', '--objects', files.dir, '--strict'])
+  const { stdout, exitCode } = await runCommand('status', '--objects', files.dir, '--strict')
   assert.deepEqual([stdout.includes('UTC  no node announces default/web\n'), exitCode], [true, 1])
 })
 
 test('status --all lists the Services, also as JSON', async () => {
-  const args = ['status', '--all', '--objects', files.dir]
-  const [text, json] = await Promise.all([start(args), start([...args, '--json'])])
+  const args = ['--all', '--objects', files.dir]
+  const text = await runCommand('status', ...args)
+  const json = await runCommand('status', ...args, '--json')
   assert.match(text.stdout, /^Services: 1\n.*\ndefault\/web +192\.0\.2\.0 +a +none: /m)
   assert.partialDeepStrictEqual(JSON.parse(json.stdout).allServices, [
     {
@@ -117,7 +121,7 @@ test('status --all lists the Services, also as JSON', async () => {
 test('check says neither "no problems" nor "ferrule check" below a Service without an address', async () => {
   const [alone, invalid] = await Promise.all([
     start(['check', '-f-'], serviceYaml('web')),
-    start(['check', '-f-'], `${WRONG}---\n${ASKS_FOR_POOL}`),
+    runWithFile(`${WRONG}---\n${ASKS_FOR_POOL}`, 'check'),
   ])
   assert.deepEqual(
     [alone.exitCode, alone.stdout],
@@ -181,14 +185,14 @@ for (const [asked, poolIn, websIn, expected] of [
 ] as const) {
   test(`explain ${asked} --namespace shop, with the pool in ${poolIn} and a web in ${websIn.join(' and ')}`, async () => {
     const objects = [inNamespace(poolIn, POOL), ...websIn.map(webIn)].join('---\n')
-    const { stdout } = await start(['explain', asked, '--namespace', 'shop', '-f-'], objects)
+    const { stdout } = await runWithFile(objects, 'explain', asked, '--namespace', 'shop')
     assert.match(stdout, new RegExp(`^Service ${expected}\n\nAddress: 192.0.2.\\d from pool a\n`))
   })
 }
 
 test('explain names the Services that a shared address serves, and how to serve the other', async () => {
   const objects = `${ROOT}/test/cases/shared-address-local-apart`
-  const { stdout } = await start(['explain', 'default/b', '--objects', objects])
+  const { stdout } = await runCommand('explain', 'default/b', '--objects', objects)
   assert.match(
     stdout.replaceAll(/\s+/g, ' '),
     /\(served: default\/a on node n1\)\. To fix: .*podAffinity/,

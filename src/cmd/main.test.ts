@@ -1,4 +1,5 @@
-// Runs the program as users do: the bundle that ships, and once the sources, which start more slowly.
+// Runs the program as users do: the bundle that ships, and once the sources, which start more slowly. The tests of what a
+// command prints run it in this process.
 
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
@@ -12,6 +13,7 @@ import { startFakeApiServer } from '../../test/support/api-server/fake-api-serve
 import { eventually } from '../../test/support/harness/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/harness/folder.ts'
 import { freePort } from '../../test/support/harness/free-port.ts'
+import { runCommand } from '../../test/support/harness/run-command.ts'
 import { putBundle } from '../../test/support/repository/bundle.ts'
 import { DESCRIPTORS } from '../api/kinds.ts'
 import type { Problem } from '../config/problem.ts'
@@ -91,14 +93,10 @@ test('the bundle names the commit that it was built from', async () => {
 
 for (const [args, expected] of [
   [['chekc'], 'ferrule: unknown command "chekc"; did you mean "check"?'],
-  [['check', '--object=x'], 'ferrule: unknown flag --object; did you mean --objects?'],
   [
     ['check'],
     'ferrule: say where the objects are: --objects DIR for a folder, --kubeconfig FILE for a cluster (there is no ~/.kube/config)',
   ],
-  [['check', '--watch'], 'ferrule: --watch needs a folder: --objects DIR'],
-  [['explain', 'a', 'b'], 'ferrule: say what to explain: NAMESPACE/NAME, svc/NAME or an address'],
-  [['explain', 'service'], 'ferrule: say what to explain: NAMESPACE/NAME, svc/NAME or an address'],
   [['speaker', '--objects', '/tmp'], 'ferrule: say which node this is: --node-name NAME'],
 ] as const) {
   test(`the error names the mistake on the command line: ${args.join(' ')}`, async () => {
@@ -106,9 +104,20 @@ for (const [args, expected] of [
   })
 }
 
+for (const [[name, ...args], message] of [
+  [['check', '--object=x'], 'unknown flag --object; did you mean --objects?'],
+  [['check', '--watch'], '--watch needs a folder: --objects DIR'],
+  [['explain', 'a', 'b'], 'say what to explain: NAMESPACE/NAME, svc/NAME or an address'],
+  [['explain', 'service'], 'say what to explain: NAMESPACE/NAME, svc/NAME or an address'],
+] as const) {
+  test(`the command rejects a mistake on the command line: ${name} ${args.join(' ')}`, async () => {
+    await assert.rejects(runCommand(name, ...args), { name: 'UsageError', message })
+  })
+}
+
 test('check groups problems by object and fails, and succeeds without problems', async () => {
   using files = temporaryFolder({ 'a.yaml': `${POOL}${BAD_PEER}`, 'b.yaml': 'kind: [\n' })
-  const bad = await ferrule(['check', '--objects', files.dir])
+  const bad = await runCommand('check', '--objects', files.dir)
   assert.equal(bad.exitCode, 1)
   assert.match(
     bad.stdout,
@@ -118,7 +127,7 @@ test('check groups problems by object and fails, and succeeds without problems',
   assert.match(bad.stdout, /2 problems in 2 objects; 2 objects read$/)
   files.write('a.yaml', POOL)
   files.remove('b.yaml')
-  const good = await ferrule(['check', '--objects', files.dir])
+  const good = await runCommand('check', '--objects', files.dir)
   assert.deepEqual(good, { exitCode: 0, stdout: 'no problems; 1 object read', stderr: '' })
 })
 
@@ -130,7 +139,7 @@ metadata: {name: l2}
 spec: {ipAddressPools: [pol]}
 `
   using files = temporaryFolder({ 'a.yaml': `${POOL}${advertisement}${serviceYaml('web')}` })
-  const check = (...more: string[]) => ferrule(['check', '--objects', files.dir, ...more])
+  const check = (...more: string[]) => runCommand('check', '--objects', files.dir, ...more)
   const { exitCode, stdout, stderr } = await check()
   assert.deepEqual([exitCode, stdout], [0, 'no errors; 3 objects read'])
   assert.match(
@@ -182,7 +191,7 @@ test('check passes over the files of other programs in a folder for GitOps, with
     'b.yaml.txt': POOL,
     'web.yaml': 'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n',
   })
-  const { exitCode, stdout, stderr } = await ferrule(['check', '--strict', '--objects', files.dir])
+  const { exitCode, stdout, stderr } = await runCommand('check', '--strict', '--objects', files.dir)
   assert.deepEqual([exitCode, stdout], [0, 'no problems; 1 object read'])
   assert.match(stderr, /note: passed over kustomization\.yaml and 2 more: no object there /)
   assert.match(stderr, /^File b\.yaml\.txt\n {2}note: passed over; only /m)
@@ -194,7 +203,7 @@ test('check says how to check objects for an installation in another namespace',
     'a.yaml': POOL.replace('name: pool', 'name: pool, namespace: kube-system'),
   })
   mkdirSync(files.path('.status'))
-  const { exitCode, stdout, stderr } = await ferrule(['check', '--objects', files.dir])
+  const { exitCode, stdout, stderr } = await runCommand('check', '--objects', files.dir)
   assert.equal(exitCode, 1)
   assert.match(stdout, /\n1 problem in 1 object; 1 object read$/)
   assert.match(stderr, /^Speakers that accepted an earlier version /m)
@@ -227,16 +236,16 @@ test('a folder that 0.1.0 accepted, and no API server would, has warnings and ke
     ].join(''),
     'b.yaml': secret('there', 'stringData: {password: of-another-file}'),
   })
-  const { exitCode, stderr } = await ferrule(['check', '--objects', files.dir])
+  const { exitCode, stderr } = await runCommand('check', '--objects', files.dir)
   assert.equal(exitCode, 0)
   assert.match(stderr, /\n4 warnings in 1 object$/)
-  const { stdout } = await ferrule([
+  const { stdout } = await runCommand(
     'render',
     '--objects',
     files.dir,
     '--node=n1',
     '--show-secrets',
-  ])
+  )
   assert.deepEqual(stdout.match(/(?<= password )\S+/g), [
     's3cret!',
     'of-this-file',
@@ -279,7 +288,7 @@ test('check names every field in a cluster that Ferrule’s CRDs would drop', as
     config: `{current-context: c, contexts: [{name: c, context: {cluster: c}}], clusters: [{name: c, cluster: {server: '${server.url}'}}]}`,
   })
   const flags = ['--strict', '--json', '--kubeconfig', files.path('config')]
-  const { stdout } = await ferrule(['check', ...flags])
+  const { stdout } = await runCommand('check', ...flags)
   const named = (JSON.parse(stdout) as Problem[])
     .filter(({ code }) => code === 'unknown-field')
     .map(({ kind, path }) => `${kind} ${path}`)
@@ -291,14 +300,14 @@ test('check names each FRRConfiguration in a note', async () => {
   const left = (name: string) =>
     `---\n{apiVersion: frrk8s.metallb.io/v1beta1, kind: FRRConfiguration, metadata: {name: ${name}}}\n`
   using files = temporaryFolder({ 'a.yaml': left('a') + left('b') })
-  const { exitCode, stderr } = await ferrule(['check', '--strict', '--objects', files.dir])
+  const { exitCode, stderr } = await runCommand('check', '--strict', '--objects', files.dir)
   assert.equal(exitCode, 0)
   assert.match(
     stderr,
     /^FRRConfiguration metallb-system\/a\n {2}note: .*--ignore-frr-configurations/,
   )
   assert.match(stderr, /\n2 notes in 2 objects$/)
-  const ignored = await ferrule(['check', '--ignore-frr-configurations', '--objects', files.dir])
+  const ignored = await runCommand('check', '--ignore-frr-configurations', '--objects', files.dir)
   assert.deepEqual([ignored.stdout, ignored.stderr], ['no problems; 0 objects read', ''])
 })
 
@@ -329,7 +338,7 @@ test('a Service with one family keeps its stored address when it gets the second
 
 test('check warns about a folder without objects', async () => {
   using files = temporaryFolder({ 'notes.txt': 'hello' })
-  const { exitCode, stderr } = await ferrule(['check', '--strict', '--objects', files.dir])
+  const { exitCode, stderr } = await runCommand('check', '--strict', '--objects', files.dir)
   assert.equal(exitCode, 1)
   assert.match(stderr, /warning: no file here has an object that Ferrule reads/)
 })
@@ -341,10 +350,10 @@ test('convert prints objects that check accepts, instead of the ConfigMap of Met
   )
   using files = temporaryFolder({ 'old.yaml': configMap })
   const old = join(files.dir, 'old.yaml')
-  const { exitCode, stdout } = await ferrule(['convert', old])
+  const { exitCode, stdout } = await runCommand('convert', old)
   assert.equal(exitCode, 0)
   files.write('old.yaml', stdout)
-  const checked = await ferrule(['check', '--strict', '--objects', files.dir])
+  const checked = await runCommand('check', '--strict', '--objects', files.dir)
   assert.deepEqual(checked, { exitCode: 0, stdout: 'no problems; 2 objects read', stderr: '' })
   const again = await ferrule(['convert', old])
   assert.deepEqual([again.exitCode, again.stdout], [1, ''])
@@ -368,7 +377,7 @@ test('check --watch checks again after each change of a file, until it is interr
 
 test('check --json prints the problems as JSON', async () => {
   using files = temporaryFolder({ 'a.yaml': BAD_PEER })
-  const { exitCode, stdout } = await ferrule(['check', '--json', '--objects', files.dir])
+  const { exitCode, stdout } = await runCommand('check', '--json', '--objects', files.dir)
   assert.equal(exitCode, 1)
   const [problem, ...others] = JSON.parse(stdout)
   const { message, ...rest } = problem
@@ -385,17 +394,15 @@ test('check --json prints the problems as JSON', async () => {
 
 test('explain finds a Service by name, or suggests a similar name', async () => {
   using files = temporaryFolder({ 'a.yaml': `${POOL}${serviceYaml('web')}` })
-  const explain = (name: string) => ferrule(['explain', '--objects', files.dir, name])
+  const explain = (name: string) => runCommand('explain', '--objects', files.dir, name)
   const { stdout } = await explain('web')
   assert.match(stdout, /^Service default\/web\n\nAddress: 192\.0\.2\.0 from pool pool/)
   for (const [name, hint] of [
     ['wbe', 'did you mean "default/web"?'],
     ['shop/web', 'there is default/web'],
   ] as const) {
-    const { exitCode, stderr } = await explain(name)
-    assert.equal(exitCode, 2)
-    assert.match(stderr, /^ferrule: no Service ".*" among the objects; /)
-    assert.ok(stderr.endsWith(hint), stderr)
+    const message = new RegExp(`^no Service ".*" among the objects; .*${RegExp.escape(hint)}$`)
+    await assert.rejects(explain(name), { name: 'UsageError', message })
   }
 })
 

@@ -9,8 +9,9 @@ import { gunzipSync } from 'node:zlib'
 import { execa } from 'execa'
 import { VtyServer } from '../../test/support/frr/vty-server.ts'
 import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { runCommand } from '../../test/support/harness/run-command.ts'
+import { MAIN } from '../../test/support/repository/program.ts'
 
-const MAIN = join(import.meta.dirname, '../main.ts')
 const SECRET = {
   conf: 'planted-in-frr-conf',
   running: 'planted-in-running-config',
@@ -57,7 +58,7 @@ suite('gathering a node', () => {
     stack.defer(() => void server.close())
     const { port } = server.address() as AddressInfo
     args = [
-      ...['must-gather', '--node', '--frr-run-dir', folder.path('run')],
+      ...['--node', '--frr-run-dir', folder.path('run')],
       ...['--frr-config-dir', folder.path('etc'), '--health-probe-port', String(port)],
       ...['--log-file', folder.path('speaker.log')],
     ]
@@ -71,7 +72,8 @@ suite('gathering a node', () => {
     // This daemon accepts questions and never answers.
     await using _ = await VtyServer.open(folder.path('run/zebra.vty'), { write: () => {} })
     const dir = folder.path('gathered')
-    const { stderr } = await execa(process.execPath, [MAIN, ...args, '--dir', dir])
+    const { exitCode, stderr } = await runCommand('must-gather', ...args, '--dir', dir)
+    assert.equal(exitCode, 0)
     assert.match(stderr, /\d+ files in .*gathered, \d+ could not be had; index\.txt lists them/)
     const files = textsIn(dir)
     for (const [path, what] of [
@@ -100,7 +102,7 @@ suite('gathering a node', () => {
   })
 
   test('an archive on standard output has the same files, without secrets', async () => {
-    const { stdout } = await execa(process.execPath, [MAIN, ...args, '--tar', '-'], {
+    const { stdout } = await execa(process.execPath, [MAIN, 'must-gather', ...args, '--tar', '-'], {
       encoding: 'buffer',
     })
     const tar = gunzipSync(stdout).toString()
@@ -111,9 +113,13 @@ suite('gathering a node', () => {
 
   test('the command fails when the folder is not empty', async () => {
     const dir = folder.path('etc')
-    const { exitCode, stderr } = await execa(process.execPath, [MAIN, ...args, '--dir', dir], {
-      reject: false,
-    })
+    const { exitCode, stderr } = await execa(
+      process.execPath,
+      [MAIN, 'must-gather', ...args, '--dir', dir],
+      {
+        reject: false,
+      },
+    )
     assert.equal(exitCode, 1)
     assert.match(stderr, /etc is not empty/)
   })

@@ -9,6 +9,7 @@ import {
   type TemporaryFolder,
   temporaryFolder,
 } from '../../test/support/harness/folder.ts'
+import { runCommand } from '../../test/support/harness/run-command.ts'
 import { MAIN } from '../../test/support/repository/program.ts'
 
 const poolYaml = (more: string) => `
@@ -20,7 +21,7 @@ spec: { addresses: [192.0.2.0/29], ${more} }
 const NO_PORTS = ['--port=0', '--metrics-plain-port=0', '--health-probe-port=0']
 
 const ferrule = ({ dir }: TemporaryFolder, ...args: string[]) =>
-  execa(process.execPath, [MAIN, ...args, '--objects', dir], { reject: false, all: true })
+  execa(process.execPath, [MAIN, ...args, '--objects', dir], { reject: false })
 
 const statusOf = (folder: TemporaryFolder, path: string) =>
   readFileSync(folder.path(`.status/${path}.yaml`), 'utf8')
@@ -62,9 +63,9 @@ test('check warns of a reservation, a count and an external address that do not 
   const counted = 'name: web\n  annotations: { ferrule.dev/address-count: "2" }'
   const web = serviceYaml('web', '  externalIPs: [192.0.2.7]\n').replace('name: web', counted)
   folder.write('web.yaml', web)
-  const { all, exitCode } = await ferrule(folder, 'check')
-  assert.match(all, /keeps 192.0.2.0, against the reservation of .*default\/shop/)
-  assert.match(all, /keeps what it has: .*maxAddressesPerService/)
-  assert.match(all, /spec.externalIPs\[0\].*192.0.2.7 is in pool "p"/)
+  const { stderr, exitCode } = await runCommand('check', '--objects', folder.dir)
+  assert.match(stderr, /keeps 192.0.2.0, against the reservation of .*default\/shop/)
+  assert.match(stderr, /keeps what it has: .*maxAddressesPerService/)
+  assert.match(stderr, /spec.externalIPs\[0\].*192.0.2.7 is in pool "p"/)
   assert.equal(exitCode, 0)
 })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../test/support/harness/seed.ts'
 import {
   basicAuth,
   bfdProfile,
@@ -295,7 +296,7 @@ test('a restart before or after an edit changes nothing', async () => {
         assert.deepEqual(after.sentences, sentences)
       }
     }),
-    { numRuns: 200 },
+    { numRuns: runCount({ usual: 50, all: 200 }) },
   )
 })
 

@@ -10,6 +10,7 @@ import {
   temporaryFolder,
 } from '../../test/support/harness/folder.ts'
 import { mockBuiltin } from '../../test/support/harness/mock-builtin.ts'
+import { runCount } from '../../test/support/harness/seed.ts'
 import { openFolder } from './folder.ts'
 
 const { cpSync, readlinkSync, renameSync } = fs
@@ -31,6 +32,13 @@ function stepOnReads({ mock }: TestContext): void {
 const ADDRESS = 'status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}\n'
 /** More steps than a read of the whole folder has. */
 const STEPS = 40
+/** For how many steps the folder is away. With one length for each step, the lengths take turns. */
+const LENGTHS = [1, 5, 20]
+const lengthsAt = (step: number): number[] =>
+  Array.from(
+    { length: runCount({ usual: 1, all: LENGTHS.length }) },
+    (_, at) => LENGTHS[(step + at) % LENGTHS.length]!,
+  )
 
 for (const [what, away, back] of [
   ['missing', [['x', 'y']], [['y', 'x']]],
@@ -49,7 +57,7 @@ for (const [what, away, back] of [
   test(`a folder that is ${what} during any steps of a read changes no object`, async (t) => {
     mockBuiltin(t, stepOnReads)
     const moves = Array.from({ length: STEPS }, (_, at) =>
-      [1, 5, 20].map((length) => [at + 1, at + 1 + length] as const),
+      lengthsAt(at).map((length) => [at + 1, at + 1 + length] as const),
     )
     await Promise.all(
       moves.flat().map(async ([from, to]) => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../test/support/harness/seed.ts'
 import { elect } from '../../test/support/objects/hash-election.ts'
 import { address, type Family } from '../net/address.ts'
 import { parseVipMember, printVipMetadata, type VipDecision, VipElection } from './election.ts'
@@ -161,7 +162,7 @@ test('after drawn failures, the best member of each side is its only holder, and
       if (best) assert.ok(best.includes(holders[0]!))
     }
   })
-  await fc.assert(holds, { numRuns: 100 })
+  await fc.assert(holds, { numRuns: runCount({ usual: 25, all: 100 }) })
 })
 
 test('a holder whose link returns waits, and old news of the others does not confirm it', () => {

@@ -42,7 +42,7 @@ export interface TestFile {
   readonly hasFrrVersions: boolean
   /** It calls `apiServerVersion`. The drills run it with the oldest and the newest API server. */
   readonly hasKubeVersions: boolean
-  /** It uses fast-check. The part `random` runs it with all its runs. */
+  /** It uses fast-check or `runCount`. The part `random` runs it with all its runs. */
   readonly hasProperties: boolean
   /** It needs programs of Kubernetes, which a first run has to install. */
   readonly needsKube: boolean
@@ -72,7 +72,8 @@ export function testFile(path: string): TestFile {
     drill,
     needsKube: loads(KUBE_PROGRAMS),
     needsArm64: loads(ARM64_BUILD),
-    hasProperties: valueImportsOf(path).some(({ from }) => from === 'fast-check'),
+    hasProperties:
+      names.includes('runCount') || valueImportsOf(path).some(({ from }) => from === 'fast-check'),
     hasFrrVersions: names.includes('frrVersions'),
     hasKubeVersions: names.includes('apiServerVersion'),
   }

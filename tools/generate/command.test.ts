@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { parse } from 'yaml'
+import { read } from '../../test/support/repository/source.ts'
 import { generatedFiles, staleFiles, writeChanges } from './command.ts'
 import { DEFINITIONS } from './definitions.ts'
 
@@ -48,8 +49,8 @@ test('only what changed is written', async () => {
 test('a file that is no longer generated is deleted, and a file written by hand stays', async () => {
   const gone = 'docs/reference/gone.md'
   const own = 'docs/reference/own.md'
-  const [marked] = await generatedFiles()
-  await using files = await tree({ [gone]: marked!.content, [own]: '# mine\n' })
+  const marked = read('docs/reference/kinds.md')
+  await using files = await tree({ [gone]: marked, [own]: '# mine\n' })
   const changes = await staleFiles(files.root, [])
   assert.deepEqual(changes, [{ path: gone }])
   await writeChanges(files.root, changes, never)

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { config } from '../../../test/support/frr/arbitrary-config.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import { withoutSecrets } from '../../config/raw-text/masks.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigTree, equalTrees, parseTree } from '../syntax/tree.ts'
@@ -12,9 +13,9 @@ import type { SessionReset } from './resets.ts'
 
 const WITH_VRF = { vrfs: ['red'], asns: [64512, 64999] }
 const pair = fc.tuple(config(WITH_VRF), config(WITH_VRF))
-const RUNS = { numRuns: 120 }
+const RUNS = { numRuns: runCount({ usual: 30, all: 120 }) }
 // The simulated FRR is read after every single command.
-const FEW_RUNS = { numRuns: 30 }
+const FEW_RUNS = { numRuns: runCount({ usual: 8, all: 30 }) }
 
 const stepsOf = ({ groups }: ConfigDifference): ConfigStep[] =>
   groups.flatMap((group) => group.steps)

@@ -8,6 +8,7 @@ import {
   sending,
 } from '../../../test/support/gossip/arbitrary-message.ts'
 import { hex, packetMessageOf, VECTORS } from '../../../test/support/gossip/gossip-vectors.ts'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import { compressMessage } from './bodies.ts'
 import { type Alive, type PacketMessage, VSN } from './message.ts'
 import {
@@ -153,7 +154,7 @@ test('a packet cut anywhere throws no error and yields no invented message', asy
         if (how.seal || how.crc) assert.equal(packet.messages.length, 0)
       }
     }),
-    { numRuns: 20 },
+    { numRuns: runCount({ usual: 5, all: 20 }) },
   )
 })
 
@@ -177,7 +178,7 @@ test('a packet with a flipped bit throws no error, and yields no message if it w
       if (bit === 8 * labelHeader(how.label).length) assertNoneInvented(packet, sent)
       else assert.deepEqual(packet.messages, [])
     }),
-    { numRuns: 1000 },
+    { numRuns: runCount({ usual: 250, all: 1000 }) },
   )
 })
 
@@ -198,6 +199,6 @@ test('random bytes throw no error', async () => {
       const { messages, drops } = decodePacket(Uint8Array.of(type, ...bytes), PLAIN)
       assert.ok(messages.length + drops.length > 0 || type === 7)
     }),
-    { numRuns: 2000 },
+    { numRuns: runCount({ usual: 500, all: 2000 }) },
   )
 })

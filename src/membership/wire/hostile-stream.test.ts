@@ -11,6 +11,7 @@ import {
 } from '../../../test/support/gossip/arbitrary-message.ts'
 import { hex, KEY, RING } from '../../../test/support/gossip/gossip-vectors.ts'
 import { decodeStream } from '../../../test/support/gossip/whole-stream.ts'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import { compressMessage, encodeMapMessage, MESSAGE_TYPE } from './bodies.ts'
 import {
   type DropReason,
@@ -47,7 +48,7 @@ test('a stream with a flipped bit throws no error, and yields no message if it w
       const progress = decodeStream(bytes, receiverOf(how))
       if (how.seal) assert.ok(!('message' in progress))
     }),
-    { numRuns: 1000 },
+    { numRuns: runCount({ usual: 250, all: 1000 }) },
   )
 })
 
@@ -58,7 +59,7 @@ test('random bytes throw no error', async () => {
       const progress = decodeStream(Uint8Array.of(type, ...bytes), PLAIN)
       assert.equal(Object.keys(progress).length, 'message' in progress ? 2 : 1)
     }),
-    { numRuns: 2000 },
+    { numRuns: runCount({ usual: 500, all: 2000 }) },
   )
 })
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import { NAMESPACE, pool, rejection, service, world } from '../../../test/support/objects/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
@@ -142,7 +143,7 @@ const STACKS: Record<string, object> = {
 const changeOf = (object: AnyObject): ObjectChange => ({ ref: refOf(object), object })
 const poolA = (addresses: readonly string[]): ObjectChange => changeOf(pool('a', [...addresses]))
 
-const RUNS = Number(process.env.RUNS ?? 200)
+const RUNS = Number(process.env.RUNS ?? runCount({ usual: 50, all: 200 }))
 const NAMES = Array.from({ length: 9 }, (_, i) => `s${i}`)
 const anyServices = fc.tuple(...NAMES.map(anyService))
 const anyWorld = anyServices.map((services) => world([...POOLS, ...services]))

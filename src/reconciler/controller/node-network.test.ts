@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import {
   bgpAd,
   build,
@@ -391,7 +392,7 @@ test('with drawn networks, restarts and deletions, every Service has the host pa
         }
       }
     }),
-    { numRuns: Number(process.env.RUNS ?? 150) },
+    { numRuns: Number(process.env.RUNS ?? runCount({ usual: 20, all: 150 })) },
   )
   assert.equal(moves.size, V4.length + V6.length)
 })

@@ -3,13 +3,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import { namespace, pool, service } from '../../../test/support/objects/build.ts'
 import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 import type { Service } from '../../api/core.ts'
 
 const GRACE_MS = 10_000
 const RETAIN_MS = 3_600_000
-const RUNS = Number(process.env.RUNS ?? 150)
+const RUNS = Number(process.env.RUNS ?? runCount({ usual: 20, all: 150 }))
 const KEYS = ['a/web', 'a/dns', 'a/gate', 'a/db', 'b/web', 'b/mail', 'b/gate', 'c/web']
 
 /** The request of a user. */

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { BlockList } from 'node:net'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import {
   type Advertisement,
   answeringIn,
@@ -21,8 +22,7 @@ import {
 import { Offers, offeringNodes } from '../prediction/offers.ts'
 import { planSpeaker, type SpeakerPlan } from './plan.ts'
 
-const { SIM, ROUNDS } = process.env
-const numRuns = Number(ROUNDS ?? (SIM === 'all' ? 600 : 30))
+const numRuns = Number(process.env.ROUNDS ?? runCount({ usual: 10, all: 600 }))
 
 const [NEAR, FAR] = ROUTERS as [string, string]
 const AD_SETS: readonly (readonly Advertisement[])[] = [

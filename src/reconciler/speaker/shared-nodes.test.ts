@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import {
   bgpAd,
   l2Ad,
@@ -124,7 +125,7 @@ test('with BGP, exactly the nodes that serve most Services announce, as the offe
           assert.deepEqual(offeringNodes(protocol).toSorted(), expected)
       }
     }),
-    { numRuns: 300 },
+    { numRuns: runCount({ usual: 60, all: 300 }) },
   )
 })
 
@@ -145,7 +146,7 @@ for (const mode of [undefined, 'sticky', 'spread'] as const) {
         )
         for (const [name] of found) assert.deepEqual(servedOn(scene, name), best)
       }),
-      { numRuns: 200 },
+      { numRuns: runCount({ usual: 40, all: 200 }) },
     )
   })
 }

@@ -9,6 +9,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import { stopClock } from '../../../test/support/harness/stopped-clock.ts'
 import {
   bfdProfile,
@@ -32,7 +33,7 @@ import { openLog } from '../../program/log.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import { FrrDriver } from './frr-driver.ts'
 
-const RUNS = Number(process.env.RUNS ?? 20)
+const RUNS = Number(process.env.RUNS ?? runCount({ usual: 3, all: 20 }))
 
 const VRFS = ['', 'red'] as const
 

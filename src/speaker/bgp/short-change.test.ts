@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../test/support/harness/seed.ts'
 import {
   bgpAd,
   extras,
@@ -119,7 +120,7 @@ test('plans, frr.conf and commands after random changes equal those of a speaker
         before = after
       }
     }),
-    { numRuns: 100 },
+    { numRuns: runCount({ usual: 25, all: 100 }) },
   )
   assert.ok(shortened > 100, 'most changes are of routes only')
 })

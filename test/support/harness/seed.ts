@@ -9,3 +9,10 @@ if (!Number.isSafeInteger(SEED))
   throw new Error(`SEED is "${process.env.SEED}", not a whole number`)
 
 fc.configureGlobal({ seed: SEED })
+
+/**
+ * How many cases a test draws. `make test` takes the usual number. The part `random` of the drills takes all: it runs
+ * every file that imports this function with SIM=all.
+ */
+export const runCount = ({ usual, all }: Readonly<Record<'usual' | 'all', number>>): number =>
+  process.env.SIM === 'all' ? all : usual

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../../test/support/harness/seed.ts'
 import {
   l2Ad,
   node,
@@ -252,7 +253,7 @@ test('all nodes elect the same node, which answers if any node has a working int
         arp && lan!.subnets.includes(V4) && (interfaces.length === 0 || interfaces.includes(name))
       if (links.flat().some(isAble)) assert.ok(decisions.some(({ announce }) => announce))
     }),
-    { numRuns: 300 },
+    { numRuns: runCount({ usual: 100, all: 300 }) },
   )
 })
 

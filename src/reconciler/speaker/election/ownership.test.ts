@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../../test/support/harness/seed.ts'
 import {
   type Given,
   l2Ad,
@@ -263,7 +264,7 @@ test('all nodes and all Services of an address agree on an owner, and a holder t
         else assert.ok(expected.includes(owner!), `${owner} is among ${expected}`)
       }
     }),
-    { numRuns: 150 },
+    { numRuns: runCount({ usual: 40, all: 150 }) },
   )
 })
 
@@ -281,7 +282,7 @@ test('the owners stay the same after some of them have begun to hold their addre
       const holding = { ...situation.holding, ...Object.fromEntries(written) }
       assert.deepEqual(ownersIn(worldIn({ ...situation, holding })), before)
     }),
-    { numRuns: 400 },
+    { numRuns: runCount({ usual: 100, all: 400 }) },
   )
 })
 
@@ -301,7 +302,7 @@ test('the order of members and holders does not matter', async () => {
       }
       assert.deepEqual(ownersIn(other), ownersIn(base))
     }),
-    { numRuns: 50 },
+    { numRuns: runCount({ usual: 15, all: 50 }) },
   )
 })
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import * as fc from 'fast-check'
+import { runCount } from '../../../../test/support/harness/seed.ts'
 import {
   type Given,
   l2Ad,
@@ -67,6 +68,8 @@ function assertEven(owners: readonly string[], nodes: Iterable<string>): void {
   assert.ok(Math.max(...loads) - Math.min(...loads) <= 1, owners.join(' '))
 }
 
+const RUNS = { numRuns: runCount({ usual: 25, all: 100 }) }
+
 const situations = fc
   .tuple(fc.integer({ min: 2, max: 50 }), fc.integer({ min: 2, max: 16 }), fc.nat(200))
   .map(([nodes, slots, first]) => ({ nodes: namesOf(nodes), ips: ipsOf(slots, first) }))
@@ -79,7 +82,7 @@ test('the loads of the nodes differ by at most one, and all speakers agree', asy
     assertEven(owners, situation.nodes)
     assert.deepEqual(ownersIn({ ...given, node: owners[pick % owners.length]! }), owners)
   })
-  await fc.assert(property)
+  await fc.assert(property, RUNS)
 })
 
 test('a node that dies, or is avoided, moves no slot of another node', async () => {
@@ -95,7 +98,7 @@ test('a node that dies, or is avoided, moves no slot of another node', async () 
     assertEven(after, without(given, gone).members!)
     assert.deepEqual(ownersIn({ ...given, avoided: new Set([gone]) }), after)
   })
-  await fc.assert(property)
+  await fc.assert(property, RUNS)
 })
 
 /** Each event ends a node or starts it again. n1 lives on. */
@@ -118,7 +121,7 @@ test('the order of events does not matter', async () => {
       assert.deepEqual(ownersIn(now, witness), ownersIn(now))
     }
   })
-  await fc.assert(property)
+  await fc.assert(property, RUNS)
 })
 
 test('with sticky ownership a death moves no other slot, and the loads become even again', async () => {
@@ -136,7 +139,7 @@ test('with sticky ownership a death moves no other slot, and the loads become ev
       ;[owners, deadBefore] = [next, dead]
     }
   })
-  await fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: runCount({ usual: 50, all: 300 }) })
 })
 
 const THREE = { nodes: namesOf(3), ips: ipsOf(3) }
