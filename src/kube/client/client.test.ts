@@ -211,7 +211,8 @@ interface Busy {
 async function busyClient({ status = 429, retryAfter, times = Number.POSITIVE_INFINITY }: Busy) {
   const server = await startFakeApiServer()
   const client = openClient(openAccess(server.url))
-  const headers = retryAfter === undefined ? {} : { 'retry-after': retryAfter }
+  const headers: Record<string, string> =
+    retryAfter === undefined ? {} : { 'retry-after': retryAfter }
   server.intercept = (_, response) => {
     if (server.asked.length > times)
       reply(response, 200, { metadata: { resourceVersion: '1' }, items: [] })
