@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { Collection, type KeptPart, safePath } from './collection.ts'
 import { Redactor } from './redactor.ts'
-import { prepareFolder, tarOf, writeArchive, writeFolder } from './write-out.ts'
+import { prepareFolder, writeArchive, writeFolder } from './write-out.ts'
 
 const LIMITS = { fileBytes: 300, totalBytes: 1000, files: 4 }
 const collection = (limits = LIMITS) => new Collection(new Redactor(), limits)
@@ -97,6 +97,9 @@ suite('writing', () => {
     { path: 'index.txt', text: 'ä'.repeat(300) },
     { path: 'empty.txt', text: '' },
     { path: long, text: 'deep' },
+    // The fields of a plain header have no room for these two.
+    { path: `${long}.d/${'f'.repeat(200)}.log`, text: 'deeper' },
+    { path: `${'ö'.repeat(60)}.log`, text: 'more bytes than characters' },
   ]
 
   test('writes a folder that only the user may read, and rejects one with files', async () => {
@@ -117,11 +120,12 @@ suite('writing', () => {
       assert.equal(readFileSync(join(dir, 'gathered', path), 'utf8'), text)
     }
     assert.equal(statSync(join(dir, 'gathered/index.txt')).mtimeMs, Date.UTC(2026, 4, 17))
+    assert.equal(statSync(join(dir, 'gathered/index.txt')).mode & 0o777, 0o600)
   })
 
   test('writes an empty archive', async () => {
-    const to = join(dir, 'none.tar')
-    writeFileSync(to, tarOf([], 'gathered', 0))
+    const to = join(dir, 'none.tar.gz')
+    await writeArchive({ to, folder: 'gathered', at: 0 }, [])
     assert.equal((await execa('tar', ['-tf', to])).stdout, '')
   })
 })
