@@ -20,7 +20,6 @@ import type { listeningFlags } from '../program/component-flags.ts'
 import { type FlagValues, UsageError } from '../program/flags.ts'
 import type { Log } from '../program/log.ts'
 import { parseTlsFlags, type TlsSettings } from '../webhook/tls-settings.ts'
-import { openMetricsCertificate } from './metrics-certificate.ts'
 import type { SharedFlags } from './object-source.ts'
 
 export type ListeningFlags = FlagValues<typeof listeningFlags>
@@ -76,6 +75,8 @@ async function openSecured(
 ): Promise<void> {
   if (flags.port === 0) return
   const dnsName = `${component}-monitor-service.${flags.namespace}.svc`
+  // Loaded on demand, because the library for certificates takes memory that a process without TLS does not need.
+  const { openMetricsCertificate } = await import('./metrics-certificate.ts')
   const certificate = stack.use(await openMetricsCertificate({ dir: metricsCertDir, dnsName, log }))
   const server = await open({
     host: flags.host,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { generateKeyPairSync, X509Certificate } from 'node:crypto'
+import { createPublicKey, generateKeyPairSync, hash, X509Certificate } from 'node:crypto'
 import { test } from 'node:test'
 import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import type { WantedBundle } from './ca-bundle.ts'
@@ -135,9 +135,9 @@ test('a DNS name may be longer than a common name', () => {
 const hasOpenssl = spawnSync('openssl', ['version']).status === 0
 const openssl = { skip: hasOpenssl ? false : 'openssl is not installed' }
 
-test('OpenSSL accepts the chain with its strictest checks', openssl, () => {
-  using folder = temporaryFolder({ 'ca.crt': GOOD['ca.crt'], 'tls.crt': GOOD['tls.crt'] })
-  const at = String(NOW / 1000)
+function assertVerified(data: CertificateData, now: number): void {
+  using folder = temporaryFolder({ 'ca.crt': data['ca.crt'], 'tls.crt': data['tls.crt'] })
+  const at = String(Math.floor(now / 1000))
   const args = ['-x509_strict', '-purpose', 'sslserver', '-verify_hostname', NAME, '-attime', at]
   const output = execFileSync(
     'openssl',
@@ -145,7 +145,46 @@ test('OpenSSL accepts the chain with its strictest checks', openssl, () => {
     { encoding: 'utf8' },
   )
   assert.match(output, /: OK\n$/)
-})
+}
+
+for (const keyType of ['ec', 'rsa'] as const) {
+  test(`OpenSSL accepts the chain with its strictest checks: ${keyType}`, openssl, () => {
+    // From 2050 on, a time has another encoding.
+    for (const now of [NOW, Date.UTC(2049, 6, 1) + 123]) {
+      assertVerified(renewCertificates(now, NOTHING, NAME, keyType), now)
+    }
+  })
+}
+
+const spki = createPublicKey(rsaKey).export({ type: 'spki', format: 'der' })
+const storedKeyId = hash('sha256', spki).slice(0, 40)
+
+for (const [writer, strings, keyId, renew] of [
+  ['every release of Ferrule', 'utf8only', storedKeyId, 'server'],
+  ['MetalLB', 'default', 'hash', 'both'],
+  ['OpenSSL', 'utf8only', 'hash', 'both'],
+] as const) {
+  test(`renews a Secret whose authority has the encoding of ${writer}`, openssl, () => {
+    const config = `
+      [req]
+      string_mask = ${strings}
+      x509_extensions = authority
+      [authority]
+      basicConstraints = critical, CA:true
+      keyUsage = critical, digitalSignature, keyCertSign
+      subjectKeyIdentifier = ${keyId}
+    `
+    using folder = temporaryFolder({ config, key: rsaKey })
+    const args = 'req -x509 -config config -key key -subj /O=metallb/CN=cert -days 3650'.split(' ')
+    const ca = execFileSync('openssl', args, { cwd: folder.dir, encoding: 'utf8' })
+    const stored = { ...NOTHING, 'ca.crt': ca, 'ca.key': rsaKey }
+    const now = Date.now() + DAY
+    assert.equal(certificateDue(now, stored, NAME).renew, renew)
+    const renewed = renewCertificates(now, stored, NAME, 'rsa')
+    assert.ok(renewed['ca.crt'].endsWith(ca), 'the stored authority stays trusted')
+    assertVerified(renewed, now)
+  })
+}
 
 /** A Secret that another writer may change first, and a list of all calls in their order. */
 class Store implements CertificateStore {

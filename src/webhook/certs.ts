@@ -4,7 +4,7 @@
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto'
 import type { WantedBundle } from './ca-bundle.ts'
 import { vouchesFor } from './ca-bundle.ts'
-import { type Authority, hasEncodedName, type KeyType, makeCa, makeServer } from './x509.ts'
+import { type Authority, isOwnAuthority, type KeyType, makeCa, makeServer } from './x509.ts'
 
 /** The data of the Secret, as PEM. A missing key is an empty text. */
 export interface CertificateData {
@@ -95,7 +95,7 @@ function wrongFor(server: X509Certificate, ca: X509Certificate, dnsName: string)
 function signerIn(data: CertificateData): Authority | undefined {
   const key = createPrivateKey(data['ca.key'])
   const canSign = key.asymmetricKeyType === 'rsa' || key.asymmetricKeyType === 'ec'
-  if (!canSign || !hasEncodedName(new X509Certificate(data['ca.crt']), AUTHORITY)) return undefined
+  if (!canSign || !isOwnAuthority(new X509Certificate(data['ca.crt']), AUTHORITY)) return undefined
   return { name: AUTHORITY, key, publicKey: createPublicKey(key) }
 }
 
