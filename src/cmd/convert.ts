@@ -1,6 +1,7 @@
 // `ferrule convert`: prints the objects that replace the ConfigMap of MetalLB before 0.13.
 import { readFileSync } from 'node:fs'
 import { parseAllDocuments, stringify } from 'yaml'
+import { isBinary, NO_TEXT, rejectDamaged } from '../config/damaged-text.ts'
 import { convertFormerConfig, isFormerConfig } from '../config/former-config.ts'
 import { type ObjectRef, printProblem } from '../config/problem.ts'
 import { YAML_OPTIONS, yamlErrorOf } from '../config/yaml-errors.ts'
@@ -9,6 +10,7 @@ import { namespaceFlag } from '../program/component-flags.ts'
 import { parseFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { printData, warn } from '../program/print.ts'
+import { decodeText } from '../program/user-text.ts'
 
 /** kubectl reads YAML 1.1, where `65000:10` without quotes is a number. */
 const KUBECTL = { version: '1.1' } as const
@@ -30,9 +32,13 @@ export async function run(args: string[]): Promise<number> {
   const { flags: given, rest } = parseFlags(flags, args)
   const [file, ...more] = rest
   if (file === undefined || more.length > 0) throw new UsageError('say which file to convert')
-  const found = formerConfigsIn(readFileSync(file === '-' ? 0 : file, 'utf8'), given.namespace)
+  const name = file === '-' ? 'standard input' : file
+  const text = decodeText(readFileSync(file === '-' ? 0 : file))
+  if (isBinary(text)) throw new Error(`${name}: ${NO_TEXT}`)
+  const found = formerConfigsIn(text, given.namespace)
+  rejectDamaged(name, found)
   if (found.length === 0) {
-    throw new Error(`${file} has no configuration of MetalLB before 0.13 (address-pools)`)
+    throw new Error(`${name} has no configuration of MetalLB before 0.13 (address-pools)`)
   }
   const converted = found.map(({ config, ref }) => convertFormerConfig(config, ref))
   const problems = converted.flatMap((config) => config.problems)

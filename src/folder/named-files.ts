@@ -5,8 +5,9 @@ import { parseObject } from '../config/parse.ts'
 import type { Problem } from '../config/problem.ts'
 import type { ObjectChange } from '../kube/source.ts'
 import { UsageError } from '../program/flags.ts'
+import { decodeText } from '../program/user-text.ts'
 import { FileSet, remarksOnFiles } from './file-set.ts'
-import { decodeText, ReadTree } from './read-tree.ts'
+import { ReadTree } from './read-tree.ts'
 import { readYamlFile } from './yaml-file.ts'
 
 /** Standard input can be read only once. */

@@ -33,6 +33,11 @@ for (const [what, before, labelled, after = before] of [
     'kind: Node\r\nmetadata:\r\n  name: n1\r\n  labels:\r\n    "x/y": ""\r\n    a: b\r\n',
   ],
   [
+    'a byte order mark, and U+FFFD in a comment',
+    '\ufeffkind: Node # \ufffd\nmetadata: {name: n1, labels: {a: b}}\n',
+    '\ufeffkind: Node # \ufffd\nmetadata: {name: n1, labels: {"x/y": "", a: b}}\n',
+  ],
+  [
     'a List in JSON',
     '{"items":[{"kind":"Node","metadata":{"name":"n1","labels":{"a":"b"}}}]}',
     '{"items":[{"kind":"Node","metadata":{"name":"n1","labels":{"x/y": "", "a":"b"}}}]}',

@@ -1,10 +1,13 @@
 // Adds a label to a Node in a folder, or removes it. The file belongs to the user, so only the text of this label changes.
+import { isUtf8 } from 'node:buffer'
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { isMap, isScalar, type Node, type Pair, parseAllDocuments, visit, type YAMLMap } from 'yaml'
+import { isMap, isScalar, parseAllDocuments, visit, type YAMLMap } from 'yaml'
 import { YAML_OPTIONS, yamlErrorOf } from '../config/yaml-errors.ts'
+import { decodeText } from '../program/user-text.ts'
 import { replaceFile } from '../tasks/replace-file.ts'
 import { ReadTree } from './read-tree.ts'
+import { spliced, withFirstPair, withoutPair } from './yaml-splices.ts'
 
 export interface LabelEdit {
   readonly node: string
@@ -19,18 +22,23 @@ const OFF = 'false'
 export async function editNodeLabel(dir: string, edit: LabelEdit): Promise<boolean> {
   for (const listed of new ReadTree(dir).list(dir).keys()) {
     const path = await realpath(listed)
-    const text = await readFile(path, 'utf8')
-    const edited = text.includes(edit.node) ? withNodeLabel(text, edit) : undefined
-    if (edited === undefined) continue
-    if (!isOnlyChange(text, edited, edit)) {
-      const verb = edit.isWanted ? 'add' : 'remove'
-      throw new Error(
-        `${listed}: cannot ${verb} the label ${edit.label} without changing more; ${verb} it by hand`,
-      )
+    const bytes = await readFile(path)
+    const text = decodeText(bytes)
+    const planned = text.includes(edit.node) ? withNodeLabel(text, edit) : undefined
+    if (planned === undefined) continue
+    if (planned === text && isOnlyChange(text, text, edit)) return true
+    const verb = edit.isWanted ? 'add' : 'remove'
+    const cannot = `${listed}: cannot ${verb} the label ${edit.label} without changing more`
+    if (!isUtf8(bytes)) throw new Error(`${cannot}; save the file as UTF-8, or ${verb} it by hand`)
+    // Unlike `text`, this string has the file's line ends and byte order marks, so it gives the same bytes back.
+    const exact = bytes.toString()
+    const edited = Buffer.from(withNodeLabel(exact, edit) ?? exact)
+    if (!isOnlyChange(text, decodeText(edited), edit)) {
+      throw new Error(`${cannot}; ${verb} it by hand`)
     }
     const { mode, uid, gid } = await stat(path)
     const owner = process.getuid?.() === 0 && { owner: { uid, gid } }
-    if (edited !== text) await replaceFile(path, edited, { mode, isSynced: true, ...owner })
+    await replaceFile(path, edited, { mode, isSynced: true, ...owner })
     return true
   }
   return false
@@ -65,27 +73,6 @@ function metadataIn(text: string, node: string): YAMLMap | undefined {
     })
   }
   return found
-}
-
-const startOf = ({ key }: Pair): number => (key as Node).range![0]
-const endOf = ({ key, value }: Pair): number => ((value ?? key) as Node).range![1]
-const spliced = (text: string, from: number, to: number, part = ''): string =>
-  text.slice(0, from) + part + text.slice(to)
-
-function withFirstPair(text: string, map: YAMLMap, pair: string): string {
-  const [first] = map.items
-  const start = first ? startOf(first) : map.range![0] + 1
-  const indent = ' '.repeat(start - text.lastIndexOf('\n', start) - 1)
-  const gap = map.flow ? ', ' : (text.includes('\r\n') ? '\r\n' : '\n') + indent
-  return spliced(text, start, start, first ? pair + gap : pair)
-}
-
-function withoutPair(text: string, { items, flow }: YAMLMap, at: number): string {
-  const [before, pair, after] = [items[at - 1], items[at]!, items[at + 1]]
-  if (after) return spliced(text, startOf(pair), startOf(after))
-  if (!before) return spliced(text, startOf(pair), endOf(pair), flow ? '' : '{}')
-  const lineEnd = text.slice(0, startOf(pair)).trimEnd().length
-  return spliced(text, flow ? endOf(before) : lineEnd, endOf(pair))
 }
 
 /** False, for example, if an anchor shares the labels with another Node. */

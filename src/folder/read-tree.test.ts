@@ -13,8 +13,11 @@ for (const [name, bytes, text = TEXT] of [
   ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16, as PowerShell writes it', marked],
   ['UTF-16, big-endian', Buffer.from(marked).swap16()],
-  ['UTF-16 without a byte-order mark', marked.subarray(2)],
-  ['UTF-16, big-endian, without a byte-order mark', Buffer.from(marked.subarray(2)).swap16()],
+  [
+    'Latin-1, and marks what it cannot read',
+    Buffer.from(TEXT, 'latin1'),
+    'kind: Gr\ufffd\ufffde\n',
+  ],
   ['lines that end as on Windows', Buffer.from(TEXT.replace('\n', '\r\n'))],
   ['a byte-order mark between joined files', Buffer.from(joined), joined.replace('\ufeff', '')],
 ] as const) {

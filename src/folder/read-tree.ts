@@ -10,6 +10,7 @@ import {
   statSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { decodeText } from '../program/user-text.ts'
 
 /** Identifies the content of a file without reading it. Equal stamps mean equal content. */
 export type Stamp = string
@@ -106,23 +107,6 @@ export function directoryIdentity(path: string): string | undefined {
 export function isGone(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException).code
   return code === 'ENOENT' || code === 'ENOTDIR' || code === 'EISDIR'
-}
-
-/**
- * Editors on Windows write UTF-16, byte-order marks and lines that end with CR LF. Where files were joined, a mark also
- * stands in the middle.
- */
-export function decodeText(bytes: Buffer): string {
-  const text = new TextDecoder(encodingOf(bytes)).decode(bytes)
-  return /[\r\ufeff]/.test(text)
-    ? text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\ufeff/gm, '')
-    : text
-}
-
-/** YAML 1.2 §5.2: a text begins with a mark or an ASCII character. */
-function encodingOf([first, second]: Buffer): string {
-  if (first === 0xff || second === 0) return 'utf-16le'
-  return first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8'
 }
 
 const stampOf = ({ ino, size, mtimeMs, ctimeMs }: ReturnType<typeof statSync> & object): Stamp =>

@@ -210,7 +210,11 @@ for (const [name, text, expected] of [
     ['1 former-config'],
   ],
   ['that configuration alone', 'address-pools: []\n', ['1 former-config']],
-  ['text in Latin-1', `# Stra\ufffde\n${serviceYaml('a')}`, ['1 encoding']],
+  ['a comment in Latin-1', `# Stra\ufffde\n${serviceYaml('a')}a: b # \ufffd\n`, []],
+  ['a value in Latin-1', '# \ufffd\n---\na: b\nc: Stra\ufffde\n', ['4 encoding']],
+  ['a value in Latin-1 after a #', 'a: "b\n  # \ufffd"\n', ['2 encoding']],
+  ['a block scalar in Latin-1', 'a: |\n  # b\n  # \ufffd\n', ['3 encoding']],
+  ['JSON in Latin-1', '{\n"a": "\ufffd"}\n', ['2 encoding']],
   [
     'a word that the API server refuses',
     serviceYaml('a', '    - {port: 81, protocol: tcp}\n'),

@@ -1,6 +1,7 @@
 // Pure. Parses the text of one YAML or JSON file into objects and problems. Documents that have not changed are
 // not parsed again, so a change in a file of 5,000 objects costs one document.
 import { type Document, isCollection, LineCounter, parseAllDocuments, visit } from 'yaml'
+import { DAMAGED_VALUE, damagedLineIn, isBinary, NO_TEXT } from '../config/damaged-text.ts'
 import { YAML_OPTIONS, yamlErrorOf } from '../config/yaml-errors.ts'
 import { type FileObject, isFieldOfObjects, type ObjectMistake, objectsIn } from './file-objects.ts'
 import { DOCUMENT_MAX, lineBreaksIn, parseJson, partsOf } from './file-parts.ts'
@@ -33,8 +34,7 @@ interface YamlDocument {
 }
 
 export function readYamlFile(text: string, defaultNamespace: string, before?: YamlFile): YamlFile {
-  // Compressed and other binary files have this sign near their start, and no text has it.
-  if (text.slice(0, 100).includes('\0')) return unreadableFile(text, NO_TEXT)
+  if (isBinary(text)) return unreadableFile(text, NO_TEXT)
   const documents = new Map<string, YamlDocument>()
   const entries = new Map<string, YamlObject>()
   const lines = new Map<string, number>()
@@ -60,16 +60,11 @@ export function readYamlFile(text: string, defaultNamespace: string, before?: Ya
       } else problems.push(definedAgain(entry, { line, first: lines.get(entry.key)! }))
     }
   }
-  const unknown = text.indexOf('\ufffd')
-  if (unknown >= 0) {
-    const line = 1 + lineBreaksIn(text.slice(0, unknown))
-    const message = 'a character is not UTF-8; save the file as UTF-8'
-    problems.push({ line, code: 'encoding', message })
-  }
+  // The objects stay in force: one damaged annotation must not take a Service's address away.
+  const line = damagedLineIn(text)
+  if (line !== undefined) problems.push({ line, code: 'encoding', message: DAMAGED_VALUE })
   return { text, entries, problems, isBroken, documents }
 }
-
-const NO_TEXT = 'this is no text; unpack it if it is compressed'
 
 /** A file without objects. `message` says why. */
 export const unreadableFile = (text: string, message: string): YamlFile => ({

@@ -2,9 +2,9 @@
 // leaves out as 0 or false, which breaks the ring. Ferrule requires all fields and reports all mistakes at once, by
 // field name.
 import { randomBytes } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
 import { parseDuration } from '../api/fields/duration.ts'
 import { nearest } from '../config/nearest.ts'
+import { readText } from '../program/user-text.ts'
 import type { GossipKeys } from './keys.ts'
 import { type GossipTiming, LAN_TIMING, WAN_TIMING } from './swim/timing.ts'
 import type { GossipCodec } from './wire/packet.ts'
@@ -35,7 +35,7 @@ export async function readGossipSettings(
   path: string,
   profile: keyof typeof GOSSIP_PROFILES,
 ): Promise<GossipSettings> {
-  const text = path === '' ? undefined : await readIfPresent(path)
+  const text = path === '' ? undefined : readIfPresent(path)
   if (text === undefined) return GOSSIP_PROFILES[profile]
   const parsed = parseGossipSettings(text)
   if ('settings' in parsed) return parsed.settings
@@ -43,9 +43,9 @@ export async function readGossipSettings(
 }
 
 /** Kubernetes mounts an empty folder for an optional ConfigMap that does not exist. */
-async function readIfPresent(path: string): Promise<string | undefined> {
+function readIfPresent(path: string): string | undefined {
   try {
-    return await readFile(path, 'utf8')
+    return readText(path)
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw new Error(`the settings of the gossip in ${path} cannot be read`, { cause })

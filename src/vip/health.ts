@@ -1,9 +1,10 @@
 // Asks the API server of this node whether it is ready, and turns the answers into its health.
-import { readFileSync } from 'node:fs'
+
 import http from 'node:http'
 import https from 'node:https'
 import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls'
 import { describe } from '../net/describe.ts'
+import { readText } from '../program/user-text.ts'
 import { API_LEVELS, type ApiLevel } from './election.ts'
 import type { VipFlags } from './flags.ts'
 
@@ -127,7 +128,7 @@ function printStatus(status: number, body: string): string {
 function readContext({ healthCa, healthCert, healthKey }: HealthFlags): SecureContext | Error {
   const [ca, cert, key] = [healthCa, healthCert, healthKey]
   try {
-    const read = (path: string): Buffer | undefined => (path ? readFileSync(path) : undefined)
+    const read = (path: string): string | undefined => (path ? readText(path) : undefined)
     return createSecureContext({ ca: read(ca), cert: read(cert), key: read(key) })
   } catch (cause) {
     return new Error(`cannot use --health-ca${cert && ', --health-cert or --health-key'}`, {

@@ -2,9 +2,10 @@
 // notices when they change. Compares the files' times twice a second instead of watching them: Kubernetes
 // changes a mounted Secret by swapping a link, which not every file watch reports.
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { readFile, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { readText } from '../program/user-text.ts'
 import type { ServingCertificate } from './certs.ts'
 
 const NAMES = ['tls.crt', 'tls.key', 'ca.crt'] as const
@@ -12,7 +13,7 @@ const LOOK_MS = 500
 
 /** Throws when the certificate or its key is missing or wrong. `ca.crt` is optional. */
 export async function readCertificateFiles(dir: string): Promise<ServingCertificate> {
-  const read = (name: string) => readFile(join(dir, name), 'utf8')
+  const read = async (name: string) => readText(join(dir, name))
   // One after the other, so that the error always names the same file when several are missing.
   const certificate = await read('tls.crt')
   const key = await read('tls.key')

@@ -1,9 +1,11 @@
 // Writes files to install from, with the images of a registry in them. The files are copies, so that the checkout
 // stays as it is and can be updated.
+
+import { isUtf8 } from 'node:buffer'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { parseDocument } from 'yaml'
+import { withValueAt } from '../../src/folder/yaml-splices.ts'
 import type { PushedImage, PushedImages } from './push.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -56,27 +58,25 @@ export const imageValues = ({ ferrule, frr }: PushedImages): [string[], PushedIm
   [['speaker', 'frr', 'image'], frr],
 ]
 
-/** Sets the three images, and keeps the user's other values and comments. */
-function withImages(text: string, images: PushedImages): string {
-  const values = parseDocument(text)
-  const [error] = values.errors
-  if (error) throw error
+/** Sets the three images. The user's other values, comments and layout stay as they are. */
+function withImages(written: string, images: PushedImages): string {
+  let text = written
   for (const [path, { name, digest }] of imageValues(images)) {
-    // A key without a value takes no fields.
-    for (const length of [1, 2, 3]) {
-      const above = path.slice(0, length)
-      if (values.getIn(above) === null) values.deleteIn(above)
-    }
     const colon = name.lastIndexOf(':')
     const image = { repository: name.slice(0, colon), tag: name.slice(colon + 1), digest }
-    for (const [field, value] of Object.entries(image)) values.setIn([...path, field], value)
+    for (const [field, value] of Object.entries(image)) {
+      text = withValueAt(text, [...path, field], value)
+    }
   }
-  return values.toString({ lineWidth: 0 })
+  return text
 }
 
 async function valuesAt(path: string, images: PushedImages): Promise<string> {
   try {
-    return withImages(existsSync(path) ? await readFile(path, 'utf8') : NEW_VALUES, images)
+    const bytes = existsSync(path) ? await readFile(path) : Buffer.from(NEW_VALUES)
+    // Only then does the string give the same bytes back.
+    if (!isUtf8(bytes)) throw new Error('the file is not UTF-8')
+    return withImages(bytes.toString(), images)
   } catch (cause) {
     throw new Error(
       `${path} cannot take the images; correct it, or choose another --installation`,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { chmodSync } from 'node:fs'
+import { chmodSync, writeFileSync } from 'node:fs'
 import { delimiter } from 'node:path'
 import test from 'node:test'
 import { temporaryFolder } from '../../../test/support/harness/folder.ts'
@@ -284,4 +284,31 @@ test('the error about invalid YAML names the file and the line, and quotes no to
     assert.match(message, /config: .* line 2/)
     return true
   })
+})
+
+for (const encoding of ['utf8', 'utf16le'] as const) {
+  test(`reads a kubeconfig and the files that it names in ${encoding} with a byte order mark`, async () => {
+    using files = temporaryFolder()
+    const user = { tokenFile: 'token', 'client-certificate': 'tls.crt', 'client-key': 'tls.key' }
+    const config = kubeconfig(user, { 'certificate-authority': 'ca.crt' })
+    const texts = { config, token: 't', 'ca.crt': 'CA', 'tls.crt': 'CERT', 'tls.key': 'KEY' }
+    for (const [name, text] of Object.entries(texts)) {
+      writeFileSync(files.path(name), `\ufeff${text}\r\n`, encoding)
+    }
+    const { headers, tls } = await (await kubeconfigAccess(files.path('config'))).credentials()
+    assert.equal(headers.authorization, 'Bearer t')
+    assert.deepEqual([tls.ca, tls.cert, tls.key].map(String), ['CA\n', 'CERT\n', 'KEY\n'])
+  })
+}
+
+test('accepts Latin-1 in a comment of a kubeconfig, but not in its credentials', async () => {
+  using files = temporaryFolder()
+  const read = async (user: object) => {
+    writeFileSync(files.path('config'), `# Zürich\n${kubeconfig(user)}`, 'latin1')
+    return await (await kubeconfigAccess(files.path('config'))).credentials()
+  }
+  writeFileSync(files.path('token'), 'grün', 'latin1')
+  assert.equal((await read({ token: 't' })).headers.authorization, 'Bearer t')
+  await assert.rejects(read({ username: 'u', password: 'grün' }), /config: a value .* not UTF-8/)
+  await assert.rejects(read({ tokenFile: 'token' }), /token: a value .* not UTF-8/)
 })

@@ -1,8 +1,9 @@
 // Finds the API server and the credentials for it, in the files of a Pod or in a kubeconfig. Every request
 // asks for the credentials again, because they change: the kubelet rotates tokens, plugins issue new ones.
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
+import { readText } from '../../program/user-text.ts'
 import type { Access, ClientTls, Credentials } from './credentials.ts'
 
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
@@ -48,7 +49,7 @@ class FileText {
     const { ino, mtimeMs, size } = statSync(this.#path)
     const stamp = `${ino} ${mtimeMs} ${size}`
     if (stamp !== this.#stamp) {
-      this.#text = readFileSync(this.#path, 'utf8').trim()
+      this.#text = readText(this.#path).trim()
       this.#stamp = stamp
     }
     return this.#text

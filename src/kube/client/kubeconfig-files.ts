@@ -1,9 +1,11 @@
 // Reads and merges kubeconfig files by the rules of kubectl, and selects the cluster and the user of one context. Like
 // kubectl, it accepts mistakes in the entries that this context does not use.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { delimiter, dirname, resolve } from 'node:path'
 import { LineCounter, parseDocument } from 'yaml'
+import { rejectDamaged } from '../../config/damaged-text.ts'
 import { YAML_OPTIONS, yamlErrorOf } from '../../config/yaml-errors.ts'
+import { readText } from '../../program/user-text.ts'
 import type { CredentialPlugin } from './credential-plugin.ts'
 
 /** The entries of one context. The paths in them are absolute. */
@@ -68,13 +70,9 @@ export function readKubeconfig(paths: string, wanted: string): KubeconfigContext
   const { cluster: clusterName = '', user: userName = '', namespace } = entry?.context ?? {}
   const cluster = clusterIn(files, clusterName)
   if (!cluster?.server) throw new Error(`${paths} has no cluster for its context "${name}"`)
-  return {
-    name,
-    ...(namespace ? { namespace } : {}),
-    cluster,
-    userName,
-    user: userIn(files, userName),
-  }
+  const user = userIn(files, userName)
+  rejectDamaged(paths, [namespace, cluster, user])
+  return { name, ...(namespace ? { namespace } : {}), cluster, userName, user }
 }
 
 /** Skips the missing files of a list. If all are missing, the read fails and names them. */
@@ -85,7 +83,7 @@ function existingPaths(paths: string): readonly string[] {
 
 function readFile(path: string): KubeconfigFile {
   const lineCounter = new LineCounter()
-  const document = parseDocument(readFileSync(path, 'utf8'), { ...YAML_OPTIONS, lineCounter })
+  const document = parseDocument(readText(path), { ...YAML_OPTIONS, lineCounter })
   const error = yamlErrorOf(document)
   if (error) {
     const { line } = lineCounter.linePos(error.offset)

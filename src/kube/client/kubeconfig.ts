@@ -1,11 +1,13 @@
 // Provides the credentials of a kubeconfig, and renews them. `@kubernetes/client-node` turns one cluster and one user into
 // the options of a connection: certificates, headers, auth-providers and the agent of a proxy. `access.ts` loads this file on
 // demand, because the library takes memory that a Pod does not need.
-import { readFileSync } from 'node:fs'
+
 import type { Agent, RequestOptions } from 'node:https'
 // The index of the package would add the clients of all APIs to the bundle.
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { newClusters, newUsers } from '@kubernetes/client-node/dist/config_types.js'
+import { rejectDamaged } from '../../config/damaged-text.ts'
+import { readText } from '../../program/user-text.ts'
 import { type PluginCredential, runPlugin } from './credential-plugin.ts'
 import type { Access, ClientTls, Credentials } from './credentials.ts'
 import {
@@ -98,7 +100,11 @@ export class KubeconfigAccess implements Access {
     cluster: KubeconfigCluster,
     { exec, ...user }: KubeconfigUser,
   ): Promise<KubeconfigUser> {
-    if (user.tokenFile) return { ...user, token: readFileSync(user.tokenFile, 'utf8').trim() }
+    if (user.tokenFile) {
+      const token = readText(user.tokenFile).trim()
+      rejectDamaged(user.tokenFile, token)
+      return { ...user, token }
+    }
     if (!exec || hasCredentials(user)) return user
     const { expirationTimestamp } = this.#plugin ?? {}
     const isExpired = expirationTimestamp && Date.parse(expirationTimestamp) <= Date.now()
@@ -129,14 +135,28 @@ async function connectionOptions(
     ? { ...cluster, 'insecure-skip-tls-verify': true }
     : cluster
   const config = new KubeConfig()
+  const pair = { ...inlined(user, 'client-certificate'), ...inlined(user, 'client-key') }
   config.loadFromClusterAndUser(
-    newClusters([{ name: 'cluster', cluster: allowed }])[0]!,
-    newUsers([{ name: 'user', user }])[0]!,
+    newClusters([
+      { name: 'cluster', cluster: { ...allowed, ...inlined(cluster, 'certificate-authority') } },
+    ])[0]!,
+    newUsers([{ name: 'user', user: { ...user, ...pair } }])[0]!,
   )
   const options: RequestOptions = {}
   await config.applyToHTTPSOptions(options)
   return options
 }
+
+/** The text of a file in the place of its path. The library would pass the file's bytes to OpenSSL, which reads no UTF-16. */
+function inlined<Field extends string>(
+  entry: { readonly [Name in Field]?: string | undefined },
+  field: Field,
+): object {
+  const path = entry[field]
+  return path ? { [field]: undefined, [`${field}-data`]: base64Of(path) } : {}
+}
+
+const base64Of = (path: string): string => Buffer.from(readText(path)).toString('base64')
 
 /** The `spec.cluster` of an ExecCredential. */
 function clusterInfo(cluster: KubeconfigCluster): object {
@@ -146,7 +166,7 @@ function clusterInfo(cluster: KubeconfigCluster): object {
     'tls-server-name': cluster['tls-server-name'],
     'insecure-skip-tls-verify': cluster['insecure-skip-tls-verify'] || undefined,
     'certificate-authority-data':
-      cluster['certificate-authority-data'] ?? (caFile && readFileSync(caFile, 'base64')),
+      cluster['certificate-authority-data'] ?? (caFile && base64Of(caFile)),
     'proxy-url': cluster['proxy-url'],
   }
 }

@@ -1,15 +1,16 @@
 // Reads MetalLB's file excludel2.yaml, which names the interfaces where layer 2 never answers, and reads it again when it
 // changes.
 
-import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import * as z from 'zod'
+import { rejectDamaged } from '../../config/damaged-text.ts'
 import { hasSameItems } from '../../config/incremental/sorted-lists.ts'
 import type { Layer2 } from '../../l2/layer2.ts'
 import { parseExclusion } from '../../l2/links/exclusion.ts'
 import { describe } from '../../net/describe.ts'
 import { textFlag } from '../../program/flags.ts'
 import type { Log } from '../../program/log.ts'
+import { readText } from '../../program/user-text.ts'
 import { repeatEvery } from '../../tasks/repeat.ts'
 
 export const l2ExcludeFile = textFlag(
@@ -32,6 +33,7 @@ export const readExcludedInterfaces = (path: string): readonly string[] =>
 function patternsIn(written: string, path: string): readonly string[] {
   try {
     const patterns = parseExcluded(written)
+    rejectDamaged('announcedInterfacesToExclude', patterns)
     parseExclusion(patterns)
     return patterns
   } catch (error) {
@@ -90,7 +92,7 @@ function parseExcluded(written: string): readonly string[] {
 /** A missing file counts as an empty one. */
 function readIfThere(path: string): string {
   try {
-    return readFileSync(path, 'utf8')
+    return readText(path)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ''
     throw new Error(`cannot read ${path} (--l2-exclude-file)`, { cause: error })
