@@ -3,44 +3,41 @@ import { test } from 'node:test'
 import { address } from '../net/address.ts'
 import { type HandoverOffer, parseOffer, printOffer } from './offer.ts'
 import { findHandoverLink } from './own-link.ts'
-import { ALL_GROUPS } from './silent-nodes.ts'
 
 const OFFER: HandoverOffer = {
   mac: '02:00:00:00:00:01',
   second: address('2001:db8:ffff:ffff:ffff:ffff:ffff:ffff'),
-  groups: ALL_GROUPS,
   secret: '0123456789abcdef01234567',
   isStrict: true,
   isUntracked: true,
   needsTunnel: true,
 }
 
-/** As 0.3.0 has it. */
-const EARLIER = /^((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\|([0-9a-f.:]*)\|([\w-]{43})\|([\w-]{43})(?:\||$)/
+/** The pattern of 0.5.0. It takes an offer without the last two fields for that of a node that answers no question. */
+const PREVIOUS =
+  /^((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\|([0-9a-f.:]*)\|([\w-]{43})\|[\w-]{43}(?:\|([a-z]*)\|#([0-9a-f]{24}))?(?:\||$)/
 
-test('an offer has a round trip, and 0.3.0 reads it', () => {
-  const silent = {
+test('an offer has a round trip, also without its padding, and 0.5.0 reads it', () => {
+  const plain = {
     ...OFFER,
     second: undefined,
-    groups: 6n,
-    secret: undefined,
     isStrict: false,
     isUntracked: false,
     needsTunnel: false,
   }
-  for (const offer of [OFFER, silent]) {
+  for (const offer of [OFFER, plain]) {
     const text = printOffer(offer)
-    assert.deepEqual(parseOffer(text), offer)
-    assert.deepEqual(parseOffer(`${text}|later`), offer)
-    assert.match(text, EARLIER)
+    for (const variant of [text, `${text}|later`, text.replaceAll(/\|A{43}/g, '')])
+      assert.deepEqual(parseOffer(variant), offer)
+    assert.equal(PREVIOUS.exec(text)?.[5], offer.secret)
     assert.match(text, /^[^ ,]{1,175}$/)
   }
 })
 
-test('a cut offer has no secret, or is none', () => {
+test('a cut offer is none', () => {
   const text = printOffer(OFFER)
   for (let length = 0; length < text.length; length++)
-    assert.equal(parseOffer(text.slice(0, length))?.secret, undefined)
+    assert.equal(parseOffer(text.slice(0, length)), undefined)
 })
 
 test('the link is the interface with the address of the gossip', () => {

@@ -1,11 +1,7 @@
 // Pure. A node's offer in the gossip: how to reach it, and whether it answers questions.
-// `MAC|ADDRESS|GROUPS|GROUPS|FLAGS|#SECRET`. Speakers of 0.3.0 write and read only the first four fields.
+// `MAC|ADDRESS|PADDING|PADDING|FLAGS|#SECRET`.
 import { type Address, parseAddress } from '../net/address.ts'
 
-/** One bit for each last byte of an address. */
-export type AddressGroups = bigint
-
-export const GROUP_COUNT = 256
 export const SECRET_BYTES = 12
 
 export interface HandoverOffer {
@@ -13,10 +9,8 @@ export interface HandoverOffer {
   readonly mac: string
   /** An address of the other IP family on that interface. */
   readonly second: Address | undefined
-  /** A node of 0.3.0 may know connections to these addresses. A later one joins the circles of these groups. */
-  readonly groups: AddressGroups
-  /** In hexadecimal digits. The node signs its messages with it. Undefined: it runs 0.3.0. */
-  readonly secret: string | undefined
+  /** In hexadecimal digits. The node signs its messages with it. */
+  readonly secret: string
   /** Its `rp_filter` drops a passed packet unless the route to the client leaves through that interface. */
   readonly isStrict: boolean
   /** Its conntrack misses the connections of Services, so it may deliver a packet and not say so. */
@@ -27,28 +21,26 @@ export interface HandoverOffer {
 
 export const NO_MAC = '00:00:00:00:00:00'
 
+/** Speakers of 0.5.0 demand these two fields, and take no meaning from them. This release also reads an offer without them. */
+const PADDING = `${'A'.repeat(43)}|${'A'.repeat(43)}`
+
 const OFFER =
-  /^((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\|([0-9a-f.:]*)\|([\w-]{43})\|[\w-]{43}(?:\|([a-z]*)\|#([0-9a-f]{24}))?(?:\||$)/
+  /^((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\|([0-9a-f.:]*)(?:\|[\w-]{43}\|[\w-]{43})?\|([a-z]*)\|#([0-9a-f]{24})(?:\||$)/
 
 /** At most 175 characters, without a comma or a space. The log of the gossip hides what follows the `#`. */
 export function printOffer(offer: HandoverOffer): string {
-  const digits = offer.groups.toString(16).padStart(GROUP_COUNT / 4, '0')
-  const groups = Buffer.from(digits, 'hex').toString('base64url')
   const flags =
     (offer.isStrict ? 's' : '') + (offer.needsTunnel ? 't' : '') + (offer.isUntracked ? 'u' : '')
-  const answering = offer.secret ? [flags, `#${offer.secret}`] : []
-  // 0.3.0 passes packets to the nodes that know a group, while one of them says that it has changed.
-  return [offer.mac, offer.second?.text ?? '', groups, groups, ...answering].join('|')
+  return [offer.mac, offer.second?.text ?? '', PADDING, flags, `#${offer.secret}`].join('|')
 }
 
 /** Undefined for a text that is no offer. A later version may append flags and fields. */
 export function parseOffer(text: string): HandoverOffer | undefined {
-  const [, mac, second = '', groups = '', flags = '', secret] = OFFER.exec(text) ?? []
+  const [, mac, second = '', flags = '', secret = ''] = OFFER.exec(text) ?? []
   if (mac === undefined) return undefined
   return {
     mac,
     second: parseAddress(second),
-    groups: BigInt(`0x${Buffer.from(groups, 'base64url').toString('hex')}`),
     secret,
     isStrict: flags.includes('s'),
     isUntracked: flags.includes('u'),

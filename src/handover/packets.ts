@@ -2,8 +2,8 @@
 import { type Address, address, addressOf, type Family, widthOf } from '../net/address.ts'
 
 /**
- * A message is a copy of the client's packet, and its hop limit says what it means. 0.3.0 takes any value below 16 for
- * `pass`. That leaves enough hops for the way to a Pod.
+ * A message is a copy of the client's packet, and its hop limit says what it means. The values are low, because clients'
+ * packets arrive with higher ones, and yet leave enough hops for the way to a Pod.
  */
 export const MESSAGES = {
   /** Deliver this if you know its flow. */

@@ -13,8 +13,6 @@ export interface HandoverNode extends HandoverOffer {
   readonly number: number
   /** Its speaker is away, and its kernel may still have connections. */
   readonly isAbsent: boolean
-  /** Its machine has answered since then. */
-  readonly isRestarting?: boolean
 }
 
 export interface HandoverPath {
@@ -58,7 +56,6 @@ const TUNNEL_HOPS = { 4: 0xfffen << 16n, 6: 0xfe80n << 112n } as const
 
 /** The paths to one node, the better one first. */
 export function pathsTo(node: HandoverNode, family: Family, own: OwnMachine): HandoverPath[] {
-  if (!node.secret) return []
   const keys = keysIn(node.secret)
   const id = node.number * PATHS_OF_A_NODE + (family === 4 ? 0 : 2)
   const far = addressOf(family, TUNNEL_HOPS[family] + BigInt(node.number % 0xffff))
@@ -78,7 +75,7 @@ export function pathsTo(node: HandoverNode, family: Family, own: OwnMachine): Ha
   return family === 4 && (own.isStrict || node.isStrict) ? [tunnel, direct] : [direct, tunnel]
 }
 
-export const sharesLink = (node: HandoverNode, link: HandoverLink): boolean =>
+const sharesLink = (node: HandoverNode, link: HandoverLink): boolean =>
   node.mac !== NO_MAC && link.mac !== NO_MAC && contains(link.subnet, node.address)
 
 export function hopOnLink(

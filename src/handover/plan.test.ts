@@ -12,7 +12,6 @@ import type { PathHealth } from './path-tests.ts'
 import type { HandoverNode } from './paths.ts'
 import { type HandoverWorld, planHandover } from './plan.ts'
 import { HOLD_MS } from './rules/words.ts'
-import { ALL_GROUPS } from './silent-nodes.ts'
 
 /** `health` has the direct path and then the tunnel, for all nodes. */
 const planOf = (
@@ -29,7 +28,6 @@ const planOf = (
 
 const NEAR = node('10.0.0.2')
 const FAR = node('10.0.1.3')
-const OLD = node('10.0.0.7', { secret: undefined, groups: 0b110n })
 
 for (const [what, plan, expected] of [
   ['a node on the link', planOf([NEAR]), 'asks direct, tests direct'],
@@ -107,33 +105,15 @@ test('a test has the size of the link, or of the tunnel over IPv6', () => {
   assert.equal(overIpv6(1_570).facts.udpBytesMax, undefined)
 })
 
-test('a node of 0.3.0 on the link gets copies for its groups, and no test', () => {
-  const { rules, tests, facts } = planOf([
-    OLD,
-    { ...OLD, name: 'far', address: address('10.0.1.7') },
-  ])
-  assert.deepEqual(
-    rules.silent.map(({ name, lastBytes }) => [name, lastBytes]),
-    [['n7', [1, 2]]],
-  )
-  assert.deepEqual([tests, facts.hasOlder], [[], true])
-})
-
-test('of the new nodes on a link, only the first one with a speaker joins the circles of 0.3.0', () => {
-  const groupsBeside = (...nodes: HandoverNode[]) => planOf(nodes).offer.groups
-  assert.equal(groupsBeside(OLD, FAR, node('10.0.0.6')), ALL_GROUPS)
-  assert.equal(groupsBeside(OLD, { ...NEAR, isAbsent: true }), ALL_GROUPS)
-  assert.equal(groupsBeside(OLD, NEAR), 0n)
-  assert.equal(groupsBeside(node('10.0.0.6')), 0n)
-})
-
 test('nodes without conntrack send each other both questions and copies, unless 16 are such', () => {
   const machine = { ...MACHINE, isUntracked: true }
   const untracked = { ...NEAR, isUntracked: true }
   const { rules, offer } = planOf([untracked], { machine })
   assert.ok(offer.isUntracked)
-  assert.deepEqual([rules.chosen.length, rules.silent[0]?.lastBytes.length], [1, 256])
-  assert.equal(planOf(Array(16).fill(untracked), { machine }).rules.silent[0]?.lastBytes.length, 0)
+  assert.deepEqual([rules.chosen.length, rules.silentHops], [1, [NEAR.address]])
+  const copiesBeside = (nodes: HandoverNode[]) => planOf(nodes, { machine }).rules.silentHops.length
+  const crowds = [Array(15).fill(untracked), Array(16).fill(untracked)]
+  assert.deepEqual([...crowds, [NEAR, { ...FAR, isUntracked: true }]].map(copiesBeside), [15, 0, 0])
 })
 
 test('a node that waits for its kube-proxy does not change how the others ask', () => {

@@ -7,7 +7,7 @@ import type { PathTest } from './packets.ts'
 import type { PathHealth } from './path-tests.ts'
 import { type HandoverNode, type HandoverPath, type OwnMachine, pathsTo } from './paths.ts'
 import { type HandoverRules, HOLD_MS } from './rules/words.ts'
-import { groupsToJoin, silentAmong } from './silent-nodes.ts'
+import { silentAmong } from './silent-nodes.ts'
 import { planTunnel, USUAL_MTU } from './tunnel.ts'
 
 export interface HandoverWorld {
@@ -35,8 +35,6 @@ export interface HandoverFacts {
   readonly isTesting: boolean
   /** The nodes whose speaker runs, and which answer on no path. */
   readonly unreached: readonly string[]
-  /** Some node runs 0.3.0, and answers no test. */
-  readonly hasOlder: boolean
   /** Only if a pool keeps UDP flows, and the tunnel cannot carry packets of the usual size. */
   readonly udpBytesMax: number | undefined
 }
@@ -64,7 +62,6 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
   const isOpen = ({ via }: HandoverPath) => hasTunnel || via === 'direct'
   const paths = choices.flatMap(({ all }) => all).filter(isOpen)
   const chosen = choices.flatMap(({ path }) => path ?? [])
-  const silent = pools.flatMap(({ family }) => silentAmong(nodes, family, machine))
   const tunnel = hasTunnel
     ? planTunnel({ address, secret, port, mtu: machine.mtu }, paths)
     : undefined
@@ -81,24 +78,18 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
       testAddresses: pools,
       linkIndex: machine.linkIndex,
       self: { ...own, address, number: 0 },
-      others: nodes.flatMap(({ number, address, mac, second, isStrict, secret }) =>
-        secret ? { number, address, mac, second, isStrict, secret } : [],
-      ),
+      others: nodes.map(({ number, address, mac, second, isStrict, secret }) => {
+        return { number, address, mac, second, isStrict, secret }
+      }),
       paths: paths.map(({ node: _, ...path }) => path),
       chosen: chosen.map(({ id }) => id),
-      restarting: paths.filter(({ node }) => node.isRestarting).map(({ id }) => id),
-      silent,
+      silentHops: pools.flatMap(({ family }) => silentAmong(nodes, family, machine)),
       tunnel,
       port,
       holdMs: world.isBooting && isTesting ? HOLD_MS.booted : HOLD_MS.usual,
       timeouts: machine.timeouts,
     },
-    offer: {
-      ...own,
-      isUntracked: machine.isUntracked,
-      groups: groupsToJoin(nodes, address, machine),
-      needsTunnel,
-    },
+    offer: { ...own, isUntracked: machine.isUntracked, needsTunnel },
     tests: choices
       .flatMap(({ tried }) => tried.filter(isOpen))
       .map(({ id, node, family, via }) => {
@@ -107,12 +98,11 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
         return { id, node, to, bytes }
       }),
     facts: {
-      passesTo: namesOf([...chosen.map(({ node }) => node), ...silent]),
+      passesTo: namesOf(chosen.map(({ node }) => node)),
       isTesting,
       unreached: namesOf(
         choices.filter(({ node, isFailed }) => isFailed && !node.isAbsent).map(({ node }) => node),
       ),
-      hasOlder: nodes.some((node) => !node.secret),
       udpBytesMax: isNarrow ? tunnel.mtu : undefined,
     },
   }

@@ -49,14 +49,6 @@ export function handoverCondition(state: HandoverState): NodeCondition {
   }
   if (state.isTesting)
     return as('Unknown', 'Testing', 'The hand-over waits for its first test packets')
-  if (state.hasOlder) {
-    const which = 'Some nodes answer no test, because they run Ferrule 0.3.0'
-    return as(
-      'Unknown',
-      'OlderSpeakers',
-      `${which}; their connections can survive a move only within a subnet`,
-    )
-  }
   if (state.passesTo.length === 0) {
     return as('Unknown', 'NoNeighbor', `The hand-over has no other node or no pool, so ${effect}`)
   }

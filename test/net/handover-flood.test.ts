@@ -29,7 +29,6 @@ const NODES = Array.from({ length: COUNT }, (_, at): HandoverNode => {
     mac: macOf(name, 'eth0'),
     secret: number.toString(16).padStart(2, '0').repeat(12),
     second: undefined,
-    groups: 0n,
     isStrict: false,
     isUntracked: false,
     needsTunnel: true,
@@ -61,7 +60,7 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
     const { rules } = planHandover({
       ...HANDOVER_WORLD,
       address: node.address,
-      secret: node.secret!,
+      secret: node.secret,
       machine: { ...MACHINE, link, linkIndex: await indexOf('eth0'), families: [4] },
       prefixes: [prefix(`${ROUTED.v4}/32`)],
       nodes: NODES.filter((other) => other !== node),

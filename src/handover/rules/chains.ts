@@ -4,7 +4,6 @@
 import { keysIn } from '../offer.ts'
 import { IP_BYTES, MESSAGES, SELF_TEST_MARK, TCP_BYTES, TEST_CLIENTS } from '../packets.ts'
 import type { ConntrackTimeouts } from '../paths.ts'
-import { checkRestarting } from '../silent-nodes.ts'
 import { PORT_BIT, TUNNEL_DEVICE } from '../tunnel.ts'
 import {
   type AskingWords,
@@ -24,6 +23,8 @@ const RENEW_LEASE = 'update @running { meta protocol }'
 /** On another processor, an answer may empty both sets between two look-ups. The third one notices that. */
 const IS_OVERDUE = `${HASHED} @questions ${HASHED} != @holding ${HASHED} @questions`
 const DNS_PORT = 53
+/** The owner of a connection has so long to answer a question, or the node forgets it. */
+const ANSWER_MS = 150
 
 export const renderChains = (rules: HandoverRules, words: ChainWords): string =>
   [sortingChains, askingChains, sendingChains, receivingChains, answeringChains, tunnelChain]
@@ -91,10 +92,9 @@ const udpMemory = ({ udpStreamSeconds }: ConntrackTimeouts): string =>
   `${Math.max(1, udpStreamSeconds - 1)}s`
 
 /** The rules reset nothing. Without an answer they give up, and kube-proxy gets the packet as it would without them. */
-function askingChains({ holdMs, restarting }: HandoverRules, words: ChainWords): string {
+function askingChains({ holdMs }: HandoverRules, words: ChainWords): string {
   const { flow, limit, as, isMessage, hash, hashFlow, hashQuestion, giveUp, toSpeaker } = words
-  const check = (answerMs: number) =>
-    `${IS_TCP} ${flow} != @checked add @checked { ${flow} timeout ${answerMs + 250}ms } update @tcp_owners { ${HASHED} timeout ${answerMs}ms : meta mark } goto ask_owner`
+  const check = `${IS_TCP} ${flow} != @checked add @checked { ${flow} timeout ${ANSWER_MS + 250}ms } update @tcp_owners { ${HASHED} timeout ${ANSWER_MS}ms : meta mark } goto ask_owner`
   const note = `${HASHED} != @questions add @holding { ${HASHED} timeout ${holdMs}ms } add @questions { ${HASHED} timeout ${holdMs + words.againSeconds * 1_000}ms }`
   return `
   chain unknown_segment {
@@ -122,8 +122,7 @@ function askingChains({ holdMs, restarting }: HandoverRules, words: ChainWords):
     meta mark != @paths meta mark set 0 return
     counter name "passed"
     # Now and then the packet is a question. The node forgets the owner unless it answers.
-    ${checkRestarting(restarting, check)}
-    ${check(150)}
+    ${check}
     ${as('pass')} goto to_marked
   }
   chain ask_owner {

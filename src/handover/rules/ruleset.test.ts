@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { HANDOVER_WORLD, MACHINE, nodeAt } from '../../../test/support/objects/handover-world.ts'
+import { address } from '../../net/address.ts'
 import { prefix } from '../../net/prefix.ts'
 import type { HandoverNode } from '../paths.ts'
 import { planHandover } from '../plan.ts'
@@ -31,8 +32,8 @@ ${render()}`
   assert.equal(text, readFileSync(path, 'utf8'))
 })
 
-test('the rules for 0.3.0 come with such a node, and go with it', () => {
-  const mixed = rulesBeside(nodeAt('10.0.0.7', { secret: undefined, groups: 6n }))
+test('the rules for silent nodes come with such a node, and go with it', () => {
+  const mixed = { ...RULES, silentHops: [address('10.0.0.2')] }
   assert.deepEqual(render(mixed).match(/^delete .*/gm), [
     'delete set ip ferrule repetitions',
     'delete chain ip ferrule to_silent',

@@ -61,7 +61,7 @@ function renderChange(
     return [command('flush', declaration), elements.length > 0 ? refill : '']
   })
   // A node may hear now what it has missed: the claims of UDP flows, or the questions from the time when it was silent.
-  const forgotten = rules.silent.length > 0 ? ['set told', 'set questions'] : ['set told']
+  const forgotten = rules.silentHops.length > 0 ? ['set told', 'set questions'] : ['set told']
   return [
     `add table ${table}`,
     `flush table ${table}`,
@@ -75,12 +75,12 @@ function renderChange(
 
 /**
  * The node's own nft reads these tables, whatever it is asked for, and old versions crash easily: on a map without a name or
- * without `typeof`, and on a plain number in a concatenated key. A set or hook that has a name of an earlier release keeps its
- * definition, because that release loads its rules over these after a rollback.
+ * without `typeof`, and on a plain number in a concatenated key. A set or hook that has a name of the previous release keeps
+ * its definition, because that release loads its rules over these after a rollback.
  */
 function renderTable(rules: HandoverRules, family: Family, { tunnelIndex }: RulesChange): string {
   const words = wordsOf(rules, family, tunnelIndex)
-  const asking = words.silent.length > 0 ? askingBesideSilent(words) : usualAsking(words)
+  const asking = words.silentHops.length > 0 ? askingBesideSilent(words) : usualAsking(words)
   const lists = listsOf(rules, family).map(
     ({ declaration, type, about }) => `# ${about}\n  ${declaration} { typeof ${type}; }`,
   )
@@ -139,7 +139,7 @@ function listsOf(rules: HandoverRules, family: Family): FilledList[] {
       declaration: 'set nodes',
       about: 'The senders of messages.',
       type: 'ether saddr',
-      elements: [...paths, ...own(rules.silent)].map(({ mac }) => mac),
+      elements: paths.map(({ mac }) => mac),
     },
     {
       declaration: 'set paths',

@@ -5,10 +5,8 @@ import type { HandoverNode } from '../paths.ts'
 /** The fields that a speaker finds again after a restart. The node with the number 0 is its own. */
 export type StoredNode = Pick<
   HandoverNode,
-  'number' | 'address' | 'mac' | 'second' | 'isStrict'
-> & {
-  readonly secret: string
-}
+  'number' | 'address' | 'mac' | 'second' | 'isStrict' | 'secret'
+>
 
 /** A comment has at most 128 characters. */
 export const printStoredNode = ({

@@ -21,25 +21,14 @@ export interface HandoverRules {
   readonly paths: readonly Omit<HandoverPath, 'node'>[]
   /** The ids of the paths for questions: one for each node and IP family. */
   readonly chosen: readonly number[]
-  /** The ids of the paths to nodes whose speaker is away, and whose machine is up. */
-  readonly restarting: readonly number[]
-  readonly silent: readonly SilentNode[]
+  /** The next hops to the nodes that answer no question. See silent-nodes.ts. */
+  readonly silentHops: readonly Address[]
   readonly tunnel: HandoverTunnel | undefined
   /** Of the gossip. */
   readonly port: number
   /** One of `HOLD_MS`. */
   readonly holdMs: number
   readonly timeouts: ConntrackTimeouts
-}
-
-/** See silent-nodes.ts. */
-export interface SilentNode {
-  readonly name: string
-  readonly family: Family
-  readonly hop: Address
-  readonly mac: string
-  /** It gets the packets to addresses that end in these. */
-  readonly lastBytes: readonly number[]
 }
 
 /**
@@ -103,7 +92,7 @@ export function wordsOf(rules: HandoverRules, family: Family, tunnelIndex: numbe
     family,
     paths,
     asked,
-    silent: rules.silent.filter((node) => node.family === family && node.lastBytes.length > 0),
+    silentHops: rules.silentHops.filter((hop) => hop.family === family),
     devices: { direct: device(rules.linkIndex), tunnel: device(tunnelIndex) },
     flow: `${ip} saddr . th sport . ${ip} daddr . th dport`,
     hash,

@@ -49,12 +49,11 @@ export class HandoverLoop {
 
   /** Calls `wake` when a pass is needed although no object changed. */
   constructor(options: HandoverEdge & { node: string; log: Log }, wake: () => void) {
-    const { durationMs, kernel, gossip, port, log } = options
+    const { kernel, gossip, port, log } = options
     this.#options = options
     this.#wake = wake
     this.#installer = new HandoverInstaller({ kernel, log, wake })
     this.#neighbors = new HandoverNeighbors({
-      durationMs,
       isReachable: (address, timeoutMs) => kernel.isReachable({ address, port }, timeoutMs),
       onChange: wake,
     })
@@ -135,9 +134,9 @@ export class HandoverLoop {
     }
     const plan = await this.#installer.apply(world)
     this.#isBooting &&= plan.facts.isTesting
-    if (!speakers) throw new Error('speakers of MetalLB or of Ferrule 0.1.0 are in the gossip')
+    if (!speakers) throw new Error('speakers of MetalLB are in the gossip')
     this.#watch.follow(plan, world.nodes)
-    // Until then the others go on with the offer of the last speaker. This one does not know yet whether 0.3.0 needs it.
+    // Until then the others go on with the offer of the last speaker. This one does not know yet whether it needs the tunnel.
     if (world.hasMet) gossip.setOffer(printOffer(plan.offer))
     if (world.hasMet && others.length === 0) this.#learnsUntil = 0
     const { isTesting, passesTo } = this.#state ?? { passesTo: [] }

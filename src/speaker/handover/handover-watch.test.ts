@@ -40,7 +40,7 @@ for (const [what, to, health, expected] of [
         isTunnelIntact: () => true,
         tableHandles: () => '',
       },
-      neighbors: new HandoverNeighbors({ durationMs: 0, isReachable: async () => true, onChange }),
+      neighbors: new HandoverNeighbors({ isReachable: async () => true, onChange }),
       log: openLog('none'),
       onChange,
       onDamage() {},

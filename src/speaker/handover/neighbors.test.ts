@@ -3,11 +3,10 @@ import { test } from 'node:test'
 import { printOffer } from '../../handover/offer.ts'
 import { HandoverNeighbors } from './neighbors.ts'
 
-const speaker = (secret: string | undefined) => {
+const speaker = (secret: string) => {
   const offer = {
     mac: '02:00:00:00:00:02',
     second: undefined,
-    groups: 0n,
     isStrict: false,
     isUntracked: false,
     needsTunnel: false,
@@ -15,24 +14,20 @@ const speaker = (secret: string | undefined) => {
   return {
     name: 'n2',
     address: '10.0.0.2',
-    offer: printOffer({ ...offer, secret: secret?.repeat(24) }),
+    offer: printOffer({ ...offer, secret: secret.repeat(24) }),
   }
 }
 
 function open(isUp = true) {
   const seen = { changes: 0 }
   const neighbors = new HandoverNeighbors({
-    durationMs: 1_000,
     isReachable: async () => isUp,
     onChange: () => seen.changes++,
   })
   const follow = (now: number, ...speakers: ReturnType<typeof speaker>[]) =>
     neighbors
       .follow(speakers, now)
-      .map(
-        ({ number, isAbsent, isRestarting }) =>
-          `${number}${isAbsent ? ' absent' : ''}${isRestarting ? ' up' : ''}`,
-      )
+      .map(({ number, isAbsent }) => `${number}${isAbsent ? ' absent' : ''}`)
       .join()
   return { neighbors, follow, seen }
 }
@@ -45,20 +40,15 @@ test('a node keeps its number while its speaker restarts, and gets a new one aft
   )
 })
 
-test('a node that answers counts for an hour without its speaker, and a silent one for the duration', () => {
-  for (const [secret, ms] of [
-    ['a', 3_600_000],
-    [undefined, 1_000],
-  ] as const) {
-    const { follow } = open()
-    follow(0, speaker(secret))
-    assert.deepEqual([follow(0), follow(ms - 1), follow(ms)], ['1 absent', '1 absent', ''])
-  }
+test('a node counts for an hour without its speaker', () => {
+  const { follow } = open()
+  follow(0, speaker('a'))
+  assert.deepEqual([follow(0), follow(3_599_999), follow(3_600_000)], ['1 absent', '1 absent', ''])
 })
 
 for (const [what, isUp, isAnswering, isBack, changes, after] of [
   ['a machine that is down', false, false, false, 1, ''],
-  ['a machine without rules', true, false, false, 1, '1 absent up'],
+  ['a machine without rules', true, false, false, 0, '1 absent'],
   ['a late answer to a test', false, true, false, 0, '1 absent'],
   ['a speaker that is back', false, false, true, 0, '1 absent'],
 ] as const) {

@@ -8,17 +8,15 @@ import { type Address, parseAddress } from '../../net/address.ts'
 import type { OfferingSpeaker } from '../layer2/ring-view.ts'
 
 export interface NeighborsOptions {
-  /** How long a silent node counts without its offer. */
-  readonly durationMs: number
   readonly isReachable: (address: Address, timeoutMs: number) => Promise<boolean>
-  /** An absent node has turned out to be dead, or up. */
+  /** An absent node has turned out to be dead. */
   readonly onChange: () => void
 }
 
 /** A machine that has left the cluster must not get copies of packets for ever. */
 const ABSENT_MAX_MS = 3_600_000
-/** Two tests of the node get lost in the same time. A silent node has none, so TCP must get the time to repeat a lost packet. */
-const PROBE_MS = { answering: 400, silent: 1_500 } as const
+/** Two tests of the node get lost in the same time. */
+const PROBE_MS = 400
 
 export class HandoverNeighbors {
   readonly #options: NeighborsOptions
@@ -37,7 +35,6 @@ export class HandoverNeighbors {
       const node = {
         ...some,
         name: some.address.text,
-        groups: 0n,
         needsTunnel: false,
         isUntracked: false,
         isAbsent: true,
@@ -63,8 +60,7 @@ export class HandoverNeighbors {
     for (const [key, { node, until }] of this.#known) {
       if (until <= now) this.#known.delete(key)
       if (offering.has(key) || node.isAbsent) continue
-      const waitMs = node.secret ? ABSENT_MAX_MS : this.#options.durationMs
-      this.#known.set(key, { node: { ...node, isAbsent: true }, until: now + waitMs })
+      this.#known.set(key, { node: { ...node, isAbsent: true }, until: now + ABSENT_MAX_MS })
     }
     return [...this.#known.values()].map(({ node }) => node).sort((a, b) => a.number - b.number)
   }
@@ -80,13 +76,10 @@ export class HandoverNeighbors {
     const key = node.address.text
     if (this.#probing.has(key)) return
     this.#probing.add(key)
-    const isUp = await isReachable(node.address, node.secret ? PROBE_MS.answering : PROBE_MS.silent)
+    const isUp = await isReachable(node.address, PROBE_MS)
     this.#probing.delete(key)
-    const known = this.#known.get(key)
-    if (known?.node !== node) return
-    if (isUp ? node.isRestarting : isAnswering()) return
-    if (isUp) this.#known.set(key, { ...known, node: { ...node, isRestarting: true } })
-    else this.forget(node)
+    if (isUp || isAnswering() || this.#known.get(key)?.node !== node) return
+    this.forget(node)
     onChange()
   }
 }

@@ -13,7 +13,6 @@ export function nodeAt(text: string, more: Partial<HandoverNode> = {}): Handover
     number,
     mac: `02:00:00:00:00:0${number}`,
     second: undefined,
-    groups: 0n,
     secret: String(number).repeat(24),
     isStrict: false,
     isUntracked: false,
