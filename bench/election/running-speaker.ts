@@ -41,7 +41,6 @@ const names = nodeNames(nodes)
 const { before, after } = worldsOf(names, services, addressesEach)
 const members = new FakeMembers(...names)
 // Speakers spread the addresses of a Service only if all of them can.
-members.avoidedNodes = new Set()
 const ownership = new FakeOwnership()
 if (mode !== 'hash') ownership.become({ mode, holders: new Map() })
 using files = temporaryFolder()

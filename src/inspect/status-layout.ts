@@ -60,8 +60,7 @@ function trafficLines(
   const notes = conditions.filter((some) => !isFaulty(some)).map(({ message }) => message)
   if (exclusion) notes.push(exclusion)
   if (unspread) {
-    const why =
-      'because a speaker of MetalLB, or of Ferrule before 0.3.0, takes part in the election'
+    const why = 'because a speaker of MetalLB takes part in the election'
     notes.push(`One node answers for all addresses of ${someNames(unspread)}, ${why}`)
   }
   if (passesTo.length > 0) notes.push(`Packets of moved connections go to ${passesTo.join(', ')}`)

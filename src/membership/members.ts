@@ -18,11 +18,8 @@ import { TickTimer } from './tick-timer.ts'
 import { type GossipSocket, openGossipSocket } from './udp.ts'
 import { wireAddress, wireAddressText } from './wire/endpoint.ts'
 import {
-  electsByEvidence,
-  electsByHealth,
   electsByHosts,
-  electsByLans,
-  isExtended,
+  isFerrule,
   type NodeState,
   type PushPull,
   type WireAddress,
@@ -62,10 +59,7 @@ export interface MemberRow {
   /** The node's metadata, one letter for each byte. */
   readonly meta: string
   /** See the functions of these names in message.ts. */
-  readonly isExtended: boolean
-  readonly electsByLans: boolean
-  readonly electsByHealth: boolean
-  readonly electsByEvidence: boolean
+  readonly isFerrule: boolean
   readonly electsByHosts: boolean
 }
 
@@ -280,10 +274,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
         state,
         sinceMs: at - since,
         meta: textOf(meta),
-        isExtended: isExtended(vsn),
-        electsByLans: electsByLans(vsn),
-        electsByHealth: electsByHealth(vsn),
-        electsByEvidence: electsByEvidence(vsn),
+        isFerrule: isFerrule(vsn),
         electsByHosts: electsByHosts(vsn),
       }))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -314,9 +305,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
   #publish(): void {
     const others = this.list().filter((row) => row.name !== this.#ring.name && isMember(row))
     if (this.#keys.noteMembers(others)) this.#log.keyChanged()
-    // Speakers that do not know the word would take it for another way to elect owners.
-    const word = others.every((row) => row.isExtended) ? this.#keys.word : ''
-    const texts = [Buffer.from(this.#meta).toString('latin1'), word].filter((text) => text !== '')
+    const texts = [textOf(this.#meta), this.#keys.word].filter((text) => text !== '')
     this.#dispatch({ kind: 'meta', meta: Buffer.from(texts.join(' '), 'latin1') })
   }
 

@@ -6,9 +6,9 @@
 // The hash separates nodes with similar names, which are probably in one rack. Otherwise a rack that fails
 // would take most watchers of its own nodes with it.
 import { type GossipRing, isMember, type NodeEntry } from '../swim/ring.ts'
-import { isExtended } from '../wire/message.ts'
+import { isFerrule } from '../wire/message.ts'
 
-/** Enough helpers that half of them outlive a rack. Speakers of 0.3.0 send their heartbeats to three members before them. */
+/** Enough helpers that half of them outlive a rack. */
 const EACH_SIDE = 3
 
 export interface NearMember {
@@ -21,7 +21,7 @@ export interface NearMember {
 export function nearMembersOf(ring: GossipRing): NearMember[] {
   const sides = [nearest(ring, 1), nearest(ring, -1)]
   const neighbors = sides.flatMap((side) => {
-    const first = side.findIndex(({ vsn }) => isExtended(vsn))
+    const first = side.findIndex(({ vsn }) => isFerrule(vsn))
     return first < 0 ? side : side.slice(0, first + 1)
   })
   const all = new Set([...neighbors, ...sides.flat()])

@@ -1,13 +1,13 @@
 // Pure. The heartbeats of a member that answers for layer 2 addresses. Its death cuts off clients, so it must be
 // noticed sooner than that of an idle member. Heartbeats go one way, to the neighbors of this member, in
-// memberlist's messages for applications. Members that do not know them (message.ts) get none.
+// memberlist's messages for applications. MetalLB's speakers get none.
 //
-// Only neighbors without a line (lines.ts) get them: releases before 0.5.0, and members behind a lossy or long link.
+// Only neighbors without a line (lines.ts) get them: those behind a lossy or long link, and those whose line is not open yet.
 
 import { type GossipRing, isMember, type ReceivedHeartbeat } from '../swim/ring.ts'
 import type { GossipEndpoint } from '../wire/endpoint.ts'
 import { decodeHeartbeat, encodeHeartbeat } from '../wire/heartbeat-payload.ts'
-import { isExtended, type UserMessage } from '../wire/message.ts'
+import { isFerrule, type UserMessage } from '../wire/message.ts'
 import { noteCutOff, setCutOff } from './cut-off.ts'
 import { isAsleep } from './detector.ts'
 import {
@@ -51,7 +51,7 @@ function sendHeartbeat(ring: GossipRing, intervalMs: number, now: number): void 
   const messages = [{ kind: 'user', payload }] as const
   for (const { name, isNeighbor, hasLine } of detector.watched) {
     const entry = isNeighbor && !hasLine ? ring.table.get(name) : undefined
-    if (entry && isMember(entry) && isExtended(entry.vsn))
+    if (entry && isMember(entry) && isFerrule(entry.vsn))
       ring.effects.push({ kind: 'send', to: { addr: entry.addr, port: entry.port }, messages })
   }
 }

@@ -6,7 +6,7 @@
 import type { LineEnd } from '../swim/event.ts'
 import type { GossipRing, WatchedMember } from '../swim/ring.ts'
 import type { GossipTiming } from '../swim/timing.ts'
-import { keepsLines } from '../wire/message.ts'
+import { isFerrule } from '../wire/message.ts'
 import { pingWatched } from './detector.ts'
 import {
   expectNextSign,
@@ -37,7 +37,7 @@ export function mayOpenLine(ring: GossipRing, watched: WatchedMember, now: numbe
   if (hasLine || !isNeighbor || now < noLineUntil) return false
   if (!hasAccepted || inquiry || isExcused) return false
   const isNear = roundTripMs(watched) + ACK_DELAY_MS <= acknowledgedWithinMs(ring.timing)
-  return isNear && mayKeepLine(ring, watched) && keepsLines(ring.table.get(name)!.vsn)
+  return isNear && mayKeepLine(ring, watched) && isFerrule(ring.table.get(name)!.vsn)
 }
 
 export function beginLine(watched: WatchedMember, now: number): void {

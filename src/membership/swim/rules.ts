@@ -11,7 +11,7 @@ import {
 import { isDoubtful } from '../detector/forgotten.ts'
 import { hurryNeighbors } from '../detector/signs-of-life.ts'
 import { type GossipEndpoint, sameBytes, sameEndpoint } from '../wire/endpoint.ts'
-import { type Alive, type Broadcast, type Dead, isExtended, type Suspect } from '../wire/message.ts'
+import { type Alive, type Broadcast, type Dead, isFerrule, type Suspect } from '../wire/message.ts'
 import {
   addEntry,
   changeHealth,
@@ -105,7 +105,7 @@ function mayMove(ring: GossipRing, entry: NodeEntry, alive: Alive, now: number):
   if (state !== 'dead') return false
   const reclaimMs = ring.timing.deadNodeReclaimTimeMs
   if (reclaimMs > 0 && now - since > reclaimMs) return true
-  const knowsRule = (entry: NodeEntry) => !isMember(entry) || isExtended(entry.vsn)
+  const knowsRule = (entry: NodeEntry) => !isMember(entry) || isFerrule(entry.vsn)
   return alive.incarnation > incarnation && ring.table.values().every(knowsRule)
 }
 

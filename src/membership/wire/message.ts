@@ -124,23 +124,11 @@ export type GossipMessage = PacketMessage | StreamMessage
  */
 export const VSN: Uint8Array = Uint8Array.of(1, 5, 2, 0, 5, 0)
 
-/** Whether a member reads the metadata of others and Ferrule's own messages. MetalLB's speakers do not. */
-export const isExtended = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 1
-
-/** Whether a member prefers the nodes in the LAN of an address, and those that are not avoided. Ferrule does since 0.3.0. */
-export const electsByLans = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 2
-
-/** Whether a member prefers a drained node to an unhealthy one. Ferrule 0.3.0 gives both one rank. */
-export const electsByHealth = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 3
-
-/** Whether a member prefers a node that is in the LAN of an address to one that only might be. Ferrule does since 0.5.0. */
-export const electsByEvidence = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 4
+/** Ferrule reads the metadata of others, understands heartbeats and keeps lines. Any other member counts as MetalLB. */
+export const isFerrule = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 1
 
 /** Whether a member lets the namespace that had a shared address decide its election. Ferrule does since 0.6.0. */
 export const electsByHosts = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 5
-
-/** Whether a member keeps lines to its neighbors (lines.ts). Ferrule does since 0.5.0. */
-export const keepsLines = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 4
 
 /** A ping with this number asks to keep its stream as a line. */
 export const LINE_SEQ_NO = 0xffff_ffff

@@ -118,7 +118,7 @@ export class Offers {
     this.#facts = facts
     const { config, lbClass, ignoreExcludeLb } = world
     const pools = indexPools(config.pools)
-    this.#context = { pools, lbClass, isFerruleOnly: true, spreadsSlots: false }
+    this.#context = { pools, lbClass, hasGossip: true, isBesideMetallb: false }
     const context = { pools, lbClass, nodes: world.nodes, peers: config.peers, ignoreExcludeLb }
     const groups = new SharingGroups()
     const answeringNodes = (_: unknown, sharer: SharerInput) => this.#answeringAlone(sharer)

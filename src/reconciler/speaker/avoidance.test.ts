@@ -94,7 +94,11 @@ for (const [what, more, expected] of [
   ['drained before unhealthy', known(DRAINED, UNHEALTHY), ['yes', 'nodeAvoided']],
   ['the hash among the unhealthy', known(UNHEALTHY, UNHEALTHY), ['otherOwner', 'yes']],
   ['by the gossip', { ...BOTH, unhealthy: new Set(['iris2']) }, ['yes', 'nodeAvoided']],
-  ['two ranks beside 0.3.0', { ...BOTH, ...known(DRAINED, UNHEALTHY) }, ['otherOwner', 'yes']],
+  [
+    'with gossip, nothing else counts',
+    { ...BOTH, ...known(DRAINED, UNHEALTHY) },
+    ['otherOwner', 'yes'],
+  ],
   [
     'an unhealthy node before one without a carrier',
     { ...BOTH, unhealthy: new Set(['iris2']), unable: new Map([['iris1', new Set(['*/4'])]]) },

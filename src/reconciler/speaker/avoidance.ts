@@ -8,7 +8,7 @@ import type { PlanFlags } from '../../program/component-flags.ts'
 /** From the best to the worst. A drained node still forwards, and an unhealthy one may not. */
 export type NodeRank = 'usual' | 'drained' | 'unhealthy'
 
-/** Speakers report the names. Released commands look for the sentences, so neither may change. */
+/** Speakers report the names, so they must not change. Commands of 0.5.0 look for the sentences until the names have arrived. */
 const AVOID_CAUSES = {
   drainLabel: { rank: 'drained', sentence: `it has the label ${DRAIN_LABEL}` },
   cordon: { rank: 'drained', sentence: 'it is cordoned' },
@@ -72,9 +72,7 @@ export const avoidedNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
 export const unhealthyNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
   new Set(world.nodes.keys().filter((name) => allCauses(world, name).some(isUnhealthy)))
 
-export const ALL_AVOID_CAUSES = Object.keys(AVOID_CAUSES).map(
-  (because) => ({ because }) as AvoidCause,
-)
+const ALL_AVOID_CAUSES = Object.keys(AVOID_CAUSES).map((because) => ({ because }) as AvoidCause)
 
 /** The causes that a command takes from the names in a speaker's report. They give the node the same rank. */
 export function reportedCauses(names: readonly string[]): AvoidCause[] {

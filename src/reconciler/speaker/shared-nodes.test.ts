@@ -151,10 +151,10 @@ for (const mode of [undefined, 'sticky', 'spread'] as const) {
   })
 }
 
-test('beside an earlier speaker, each Service elects alone', () => {
+test('beside a speaker of MetalLB, each Service elects alone', () => {
   const services = ['n1', 'n2', 'n3'].map((name) => ({ isLocal: true, pods: [name] }))
   const found = answers({ services, advertised: NODES, living: NODES }, layer2Planners(), {
-    earlierMembers: new Set(['n4']),
+    metallbMembers: new Set(['n4']),
   })
   assert.deepEqual(found, [
     ['n1', ['web']],

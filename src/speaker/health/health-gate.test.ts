@@ -119,8 +119,7 @@ test('a proxy without /livez is asked for /healthz', async (t) => {
 test('after a boot the first routes and the gossip have the last rank, until the plugin has a route', async (t) => {
   const files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
-  members.avoidedNodes = new Set(['n1', 'n2'])
-  members.unhealthyNodes = new Set(['n1'])
+  members.told = { avoided: new Set(['n1', 'n2']), unhealthy: new Set(['n1']) }
   let hasRoute = false
   const health = { ...edgeWith({}), networkAgeMs: async () => 0, hasRouteTo: async () => hasRoute }
   const { component, texts, l2 } = startSpeaker(files.dir, { health, members })

@@ -82,6 +82,6 @@ export const lacksApiServer = (word: ApiWord | undefined): boolean =>
 const isWitness = (node: string, members: MemberKnowledge): boolean =>
   members
     .entries()
-    .filter(([, { api, isEarlierVersion }]) => !lacksApiServer(api) && !isEarlierVersion)
+    .filter(([, { api, isMetallb }]) => !lacksApiServer(api) && !isMetallb)
     .take(WITNESSES_MAX)
     .some(([name]) => name === node)

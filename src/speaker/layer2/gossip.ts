@@ -20,8 +20,7 @@ import {
   UsageError,
 } from '../../program/flags.ts'
 import type { Log } from '../../program/log.ts'
-import type { NodeLans } from '../../reconciler/speaker/election/node-lans.ts'
-import type { UnableNodes } from '../../reconciler/speaker/election/unable-links.ts'
+import { NO_MEMBER_FACTS } from '../../reconciler/speaker/election/l2-world.ts'
 import type { SpeakerContact } from '../../report/speaker-contacts.ts'
 import { type Candidacy, RingView } from './ring-view.ts'
 
@@ -100,10 +99,7 @@ export interface GossipOptions {
 /** The gossip ring as the speaker, its metrics and `--l2-ownership` see it. */
 export interface Gossip
   extends Pick<Members, 'isCutOff' | 'isDead' | 'list' | 'counters' | 'hurry' | 'setOwner'>,
-    Pick<
-      RingView,
-      'avoided' | 'unhealthy' | 'knowledge' | 'ignoresNamespaces' | 'offers' | 'setOffer'
-    >,
+    Pick<RingView, 'facts' | 'knowledge' | 'offers' | 'setOffer'>,
     AsyncDisposable {
   /** False if this machine can never answer on layer 2. Then `stand` does nothing. */
   readonly isEligible: boolean
@@ -116,10 +112,6 @@ export interface Gossip
   alive(): ReadonlySet<string>
   /** All speakers that this one hears or should hear. The same list until it changes. */
   speakers(): readonly SpeakerContact[]
-  /** The interfaces that cannot answer now. Undefined beside speakers that do not know it. */
-  unable(): UnableNodes | undefined
-  /** The LANs of the nodes. Undefined beside speakers that do not elect by them. */
-  lans(): NodeLans | undefined
   /** True when all living speakers choose owners by the same rule as this one. */
   isUnanimous(): boolean
   /**
@@ -136,12 +128,8 @@ const NO_MEMBERS: ReadonlySet<string> = new Set()
 const NO_MEMBER: Gossip = {
   isEligible: false,
   joinElection: () => {},
-  unable: () => undefined,
-  lans: () => undefined,
-  avoided: () => undefined,
-  unhealthy: () => undefined,
+  facts: () => NO_MEMBER_FACTS,
   knowledge: () => new Map(),
-  ignoresNamespaces: () => false,
   offers: () => undefined,
   setOffer: () => {},
   alive: () => NO_MEMBERS,
@@ -205,12 +193,8 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     joinElection: (candidacy) => view.joinElection(candidacy),
     alive: () => view.alive(),
     speakers: () => view.speakers(),
-    unable: () => view.unable(),
-    lans: () => view.lans(),
-    avoided: () => view.avoided(),
-    unhealthy: () => view.unhealthy(),
+    facts: () => view.facts(),
     knowledge: () => view.knowledge(),
-    ignoresNamespaces: () => view.ignoresNamespaces(),
     offers: () => view.offers(),
     setOffer: (offer) => view.setOffer(offer),
     isUnanimous: () => view.isUnanimous(),

@@ -78,7 +78,7 @@ for (const [name, elections, n2, expected, gapMs] of [
   ['the owner was silent for another address', [OF_N2], { taken: marksOf('192.0.2.2') }, 'living'],
   ['the owner was silent for too many to name', [OF_N2], { taken: marksOf(...MANY) }, 'none'],
   ['the speaker joins a running cluster', [], RUNNING, 'living'],
-  ['the speaker joins an earlier version', [], { isEarlierVersion: true }, 'living'],
+  ['the speaker joins speakers of MetalLB', [], { isMetallb: true }, 'living'],
   ['the speaker joins a silent owner', [], { taken: marksOf(VIP) }, 'stranger'],
   ['all speakers start at once', [], {}, 'none'],
   ['the speaker starts alone', [], undefined, 'none'],

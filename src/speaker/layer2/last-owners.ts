@@ -94,7 +94,7 @@ export class LastOwners {
   }
 
   #hasRingProbed(): boolean {
-    return this.#others.values().some(({ taken, isEarlierVersion }) => taken || isEarlierVersion)
+    return this.#others.values().some(({ taken, isMetallb }) => taken || isMetallb)
   }
 }
 

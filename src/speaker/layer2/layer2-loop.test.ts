@@ -551,16 +551,16 @@ test('the first election waits until the other speakers have told their LANs', a
   const members = new FakeMembers('n1', 'n2')
   const { component, l2 } = startSpeaker(files.dir, { members })
   const inLan = parseLanLinks('0|192.0.2.0/24')
-  members.nodeLans = new Map()
   await component.pass(given(ALL))
   t.mock.method(performance, 'now', () => 0)
   const passing = component.pass(given(ALL, ...ELECTED_N1))
   await eventually(() => assert.equal(members.candidacy?.isLayer2Unused, undefined))
   assert.deepEqual(l2.answered, [])
-  members.nodeLans = new Map([
+  const lans = new Map([
     ['n1', parseLanLinks('0|198.51.100.0/24')],
     ['n2', inLan],
   ])
+  members.told = { lans }
   await passing
   assert.deepEqual(l2.answered, [])
   assert.partialDeepStrictEqual(component.plan()!.services[0]!.l2, { owner: 'n2' })

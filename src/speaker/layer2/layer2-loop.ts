@@ -11,7 +11,7 @@ import type { Metrics } from '../../metrics/record.ts'
 import type { RouteKernel } from '../../process/gateway-watch.ts'
 import { allocatedAddresses, type SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import { type NodeRank, nodeRankOf, whyAvoided } from '../../reconciler/speaker/avoidance.ts'
-import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
+import { isBesideMetallb, type L2World } from '../../reconciler/speaker/election/l2-world.ts'
 import { printLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 import {
   type Layer2Decisions,
@@ -32,6 +32,7 @@ import type { SpeakerKnowledge } from './ring-metadata.ts'
 
 export interface Layer2State
   extends Pick<L2World, 'members' | 'avoided' | 'unhealthy' | 'gateways' | 'links'> {
+  readonly isBesideMetallb: boolean
   /** The Services that the plan decides about. */
   readonly services: World['services']
   /** Its statuses leave out the Services for which the responder is silent. */
@@ -47,20 +48,16 @@ export interface Layer2State
 export type GossipEdge = Pick<
   Gossip,
   | 'alive'
-  | 'avoided'
+  | 'facts'
   | 'hurry'
   | 'isCutOff'
   | 'isDead'
   | 'isEligible'
   | 'joinElection'
   | 'knowledge'
-  | 'ignoresNamespaces'
-  | 'lans'
   | 'on'
   | 'setOwner'
   | 'speakers'
-  | 'unable'
-  | 'unhealthy'
 >
 
 export interface Layer2LoopOptions {
@@ -191,12 +188,7 @@ export class Layer2Loop {
     const startFailure = isInUse ? await this.#start(own) : undefined
     this.#updateKnowledge(node)
     const { api } = this.#knowledge
-    const interfaces = {
-      links: this.#links,
-      gateways: this.#gateways,
-      unable: gossip?.unable(),
-      lans: gossip?.lans(),
-    }
+    const interfaces = { links: this.#links, gateways: this.#gateways }
     // Other speakers learn of this node's health only from the gossip, and all must elect the same owner.
     const apiStanding = { lacksApiServer: lacksApiServer(api), isBehind: api === 'behind' }
     const world = {
@@ -205,6 +197,7 @@ export class Layer2Loop {
       isRunning: true,
       ...apiStanding,
       ...interfaces,
+      ...gossip?.facts(),
       ...this.#electorate(),
     }
     const plan = await runInTurns(planOf(world), nextTurn)
@@ -271,41 +264,19 @@ export class Layer2Loop {
   async #exchangeLans(own: OwnCandidacy): Promise<void> {
     const { gossip } = this.#options
     this.#joinElection(own)
+    if (!gossip || isBesideMetallb(gossip.facts())) return
     const endsAt = performance.now() + LANS_MS
-    const isMissing = (name: string) => gossip?.lans()?.has(name) === false
-    while (gossip?.alive().values().some(isMissing) && performance.now() < endsAt) await delay(5)
+    const isMissing = (name: string) => !gossip.facts().lans.has(name)
+    while (gossip.alive().values().some(isMissing) && performance.now() < endsAt) await delay(5)
   }
 
   /** The nodes that may answer, and the rule by which one of them is chosen. */
-  #electorate(): Pick<
-    L2World,
-    | 'members'
-    | 'avoided'
-    | 'unhealthy'
-    | 'areOwnersUnknown'
-    | 'isCutOff'
-    | 'earlierMembers'
-    | 'ignoresNamespaces'
-    | 'ownership'
-  > {
+  #electorate(): Pick<L2World, 'members' | 'areOwnersUnknown' | 'isCutOff' | 'ownership'> {
     const { gossip, ownership } = this.#options
     const ruling = ownership?.ruling() ?? 'hash'
     // The owners of addresses are not known yet. This node must not take an address from another one.
     if (ruling === 'unknown') return { members: NO_MEMBERS, areOwnersUnknown: true }
-    const earlierMembers = new Set(
-      gossip
-        ?.knowledge()
-        .entries()
-        .flatMap(([name, { isEarlierVersion }]) => (isEarlierVersion ? [name] : [])),
-    )
-    const ring = {
-      members: gossip?.alive(),
-      avoided: gossip?.avoided(),
-      unhealthy: gossip?.unhealthy(),
-      isCutOff: gossip?.isCutOff(),
-      earlierMembers,
-      ignoresNamespaces: gossip?.ignoresNamespaces(),
-    }
+    const ring = { members: gossip?.alive(), isCutOff: gossip?.isCutOff() }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
   }
 
@@ -351,7 +322,6 @@ export class Layer2Loop {
   /** Tells the other speakers that this node can answer, in which LANs, and on which interfaces it cannot. */
   #joinElection(own: OwnCandidacy): void {
     const { config, node, isInUse } = own
-    // Speakers of earlier versions know this rank, too.
     const rank = this.#knowledge.api === 'behind' ? 'unhealthy' : own.rank
     const { l2, gossip } = this.#options
     const links = l2.links()
@@ -371,7 +341,7 @@ export class Layer2Loop {
     if (this.#planner.isDraft) return
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
-    const { members, avoided, unhealthy, gateways, links } = world
+    const { members, avoided = NO_MEMBERS, unhealthy = NO_MEMBERS, gateways, links } = world
     const { l2, gossip } = this.#options
     const behind = [...(gossip?.knowledge() ?? [])].filter(([, { api }]) => api === 'behind')
     this.#silent = keepIdentity(this.#silent, l2.silent())
@@ -381,6 +351,7 @@ export class Layer2Loop {
       isTaken,
       conflicts: l2.conflicts(),
       members,
+      isBesideMetallb: isBesideMetallb(world),
       avoided,
       unhealthy,
       gateways,

@@ -1,23 +1,19 @@
 // Pure. A speaker's metadata in the gossip: the rule for owners, and then what the others must know of its node.
-// `ferrule-l2=sticky off=eth1,avoid=1,sick=1,api=lost,taken=…,pass=…,lans=0|10.0.0.0/24`. Speakers of 0.2.0 take every word but `off=` and `keys=`
-// for a part of the rule, and skip an item of `off=` that names no interface. So all later facts are such items.
+// `ferrule-l2=sticky off=eth1,avoid=1,sick=1,api=lost,taken=…,pass=…,lans=0|10.0.0.0/24`. A speaker takes every word but `off=` and `keys=`
+// for a part of the rule, and skips an item of `off=` that it does not know. So a new fact must be such an item.
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { NodeRank } from '../../reconciler/speaker/avoidance.ts'
-import {
-  type LanLink,
-  type NodeLans,
-  parseLanLinks,
-} from '../../reconciler/speaker/election/node-lans.ts'
+import { type MemberFacts, NO_MEMBER_FACTS } from '../../reconciler/speaker/election/l2-world.ts'
+import { type LanLink, parseLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 import {
   parseUnableLinks,
   printUnableLinks,
   type UnableLinks,
-  type UnableNodes,
 } from '../../reconciler/speaker/election/unable-links.ts'
 
 const OFF = 'off='
 const AVOID = 'avoid=1'
-/** Stands beside `AVOID`, which is all that speakers of 0.3.0 read. */
+/** Stands beside `AVOID`, because an unhealthy node is also avoided. */
 const SICK = 'sick=1'
 const PASS = 'pass='
 const API = 'api='
@@ -36,10 +32,10 @@ export interface SpeakerKnowledge {
   readonly taken?: readonly string[] | undefined
 }
 
-/** By living member, sorted. Speakers before 0.5.0 and those of MetalLB tell nothing. */
+/** By living member, sorted. The speakers of MetalLB tell nothing. */
 export type MemberKnowledge = ReadonlyMap<
   string,
-  SpeakerKnowledge & { readonly isEarlierVersion?: boolean }
+  SpeakerKnowledge & { readonly isMetallb?: boolean }
 >
 
 export interface SpeakerMetadata extends SpeakerKnowledge {
@@ -72,14 +68,12 @@ export const ruleIn = (meta: string): string =>
 type MemberRows = readonly {
   readonly name: string
   readonly meta: string
-  readonly electsByEvidence?: boolean
+  readonly isFerrule: boolean
+  readonly electsByHosts: boolean
 }[]
 
 interface NodeFacts {
-  readonly unable: UnableNodes
-  readonly lans: NodeLans
-  readonly avoided: ReadonlySet<string>
-  readonly unhealthy: ReadonlySet<string>
+  readonly election: MemberFacts
   /** By node: the text of its offer for the hand-over. */
   readonly offers: ReadonlyMap<string, string>
   readonly knowledge: MemberKnowledge
@@ -88,14 +82,7 @@ interface NodeFacts {
 /** Reads the metadata of all members. Each result stays the same object until it changes. */
 export class RingFacts {
   #rows: MemberRows = []
-  #facts: NodeFacts = {
-    unable: new Map(),
-    lans: new Map(),
-    avoided: new Set(),
-    unhealthy: new Set(),
-    offers: new Map(),
-    knowledge: new Map(),
-  }
+  #facts: NodeFacts = { election: NO_MEMBER_FACTS, offers: new Map(), knowledge: new Map() }
   /** By their text, which most nodes have in common. */
   #links: ReadonlyMap<string, readonly LanLink[]> = new Map()
 
@@ -107,9 +94,9 @@ export class RingFacts {
     const avoided = new Set<string>()
     const unhealthy = new Set<string>()
     const offers = new Map<string, string>()
-    const marksGuesses = rows.every(({ electsByEvidence }) => electsByEvidence)
-    const knowledge = new Map<string, SpeakerKnowledge & { isEarlierVersion: boolean }>()
-    for (const { name, meta, electsByEvidence } of rows) {
+    const metallbMembers = new Set(rows.flatMap(({ name, isFerrule }) => (isFerrule ? [] : name)))
+    const knowledge = new Map<string, SpeakerKnowledge & { isMetallb: boolean }>()
+    for (const { name, meta, isFerrule } of rows) {
       const word = meta.split(' ').find((some) => some.startsWith(OFF)) ?? ''
       const [head = '', text] = word.slice(OFF.length).split(LANS)
       const items = head.split(',')
@@ -120,29 +107,30 @@ export class RingFacts {
       knowledge.set(name, {
         api: textAfter(API) as ApiWord | undefined,
         taken: textAfter(TAKEN)?.split('.').filter(Boolean),
-        isEarlierVersion: !electsByEvidence,
+        isMetallb: !isFerrule,
       })
+      if (offer) offers.set(name, offer)
+      if (metallbMembers.size > 0) continue
       if (items.includes(AVOID)) avoided.add(name)
       if (items.includes(SICK)) unhealthy.add(name)
-      if (offer) offers.set(name, offer)
       if (off) unable.set(name, parseUnableLinks(off))
       if (!text) continue
-      const key = `${marksGuesses} ${text}`
-      links.set(
-        key,
-        links.get(key) ?? this.#links.get(key) ?? parseLanLinks(text, { marksGuesses }),
-      )
-      lans.set(name, links.get(key)!)
+      links.set(text, links.get(text) ?? this.#links.get(text) ?? parseLanLinks(text))
+      lans.set(name, links.get(text)!)
     }
-    const before = this.#facts
+    const before = this.#facts.election
     this.#rows = rows
     this.#links = links
     this.#facts = {
-      unable: keepIdentity(before.unable, unable),
-      lans: keepIdentity(before.lans, lans),
-      avoided: keepIdentity(before.avoided, avoided),
-      unhealthy: keepIdentity(before.unhealthy, unhealthy),
-      offers: keepIdentity(before.offers, offers),
+      election: {
+        metallbMembers: keepIdentity(before.metallbMembers, metallbMembers),
+        unable: keepIdentity(before.unable, unable),
+        lans: keepIdentity(before.lans, lans),
+        avoided: keepIdentity(before.avoided, avoided),
+        unhealthy: keepIdentity(before.unhealthy, unhealthy),
+        ignoresNamespaces: rows.some(({ electsByHosts }) => !electsByHosts),
+      },
+      offers: keepIdentity(this.#facts.offers, offers),
       knowledge,
     }
     return this.#facts

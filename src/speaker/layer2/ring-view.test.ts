@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import test from 'node:test'
 import { eventually } from '../../../test/support/harness/eventually.ts'
+import { NO_MEMBER_FACTS } from '../../reconciler/speaker/election/l2-world.ts'
 import { type Candidacy, RingView, type SpeakerRing } from './ring-view.ts'
 
 /** Longer than any test. */
@@ -12,14 +13,9 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   hasLeft = false
   #states: Record<string, string> = { n1: 'alive' }
   #metadata: Record<string, string> = {}
-  /** Nodes with a speaker of MetalLB, or an earlier one of Ferrule. */
-  old: readonly string[] = []
-  /** Nodes with a speaker of 0.2.0. */
-  withoutLans: readonly string[] = []
-  /** Nodes with a speaker of 0.3.0. */
-  withTwoRanks: readonly string[] = []
-  /** Nodes with a speaker of 0.4.0. */
-  withoutEvidence: readonly string[] = []
+  metallb: readonly string[] = []
+  /** Nodes with a speaker of 0.5.0. */
+  withoutHosts: readonly string[] = []
   published = ''
   isCutOff = () => false
   isMember = false
@@ -36,13 +32,8 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   list = () =>
     Object.entries(this.#states).map(([name, state]) => ({
       name,
-      isExtended: !this.old.includes(name),
-      electsByLans: !this.old.includes(name) && !this.withoutLans.includes(name),
-      electsByHealth: ![...this.old, ...this.withoutLans, ...this.withTwoRanks].includes(name),
-      electsByEvidence: ![this.old, this.withoutLans, this.withTwoRanks, this.withoutEvidence]
-        .flat()
-        .includes(name),
-      electsByHosts: !this.old.includes(name),
+      isFerrule: !this.metallb.includes(name),
+      electsByHosts: ![...this.metallb, ...this.withoutHosts].includes(name),
       address: `10.0.0.${name.slice(1)}`,
       state,
       meta: this.#metadata[name] ?? '',
@@ -196,36 +187,41 @@ test('all speakers hear which interfaces cannot answer, and the rule for owners 
   using it = start({ metadata: 'x=1' })
   it.ring.become(ALL_ALIVE, { n1: 'x=1', n2: 'x=1', n3: 'x=1' })
   it.view.meet(['10.0.0.1'])
-  const none = it.view.unable()
+  const none = it.view.facts().unable
   it.view.joinElection(out('eth1/4', 'eth1/6'))
   assert.equal(it.ring.published, 'x=1 off=eth1')
-  assert.deepEqual([...it.view.unable()!], [['n1', new Set(['eth1/4', 'eth1/6'])]])
-  assert.equal(it.view.unable(), it.view.unable(), 'the same object until it changes')
+  assert.deepEqual([...it.view.facts().unable], [['n1', new Set(['eth1/4', 'eth1/6'])]])
+  assert.equal(it.view.facts().unable, it.view.facts().unable, 'the same object until it changes')
   assert.ok(it.view.isUnanimous())
   it.view.joinElection(out())
   assert.equal(it.ring.published, 'x=1')
-  assert.deepEqual(it.view.unable(), none)
+  assert.deepEqual(it.view.facts().unable, none)
 })
 
-test('beside speakers of earlier versions the metadata stays as they know it', () => {
+test('beside a speaker of MetalLB, no speaker tells facts or elects by them', () => {
   using it = start({ metadata: 'x=1' })
-  it.ring.old = ['n2']
-  const rest = { n2: 'x=1', n3: 'x=1 off=eth1' }
+  it.ring.metallb = ['n2']
   it.view.joinElection(out('eth1/4'))
   assert.equal(it.ring.published, 'x=1 off=eth1/4', 'the others are not known yet')
-  it.ring.become(ALL_ALIVE, { n1: it.ring.published, ...rest })
+  const n3 = 'x=1 off=eth1,avoid=1,sick=1,lans=0'
+  it.ring.become(ALL_ALIVE, { n1: it.ring.published, n3 })
   it.view.meet(['10.0.0.1'])
   assert.equal(it.ring.published, 'x=1')
-  assert.equal(it.view.unable(), undefined)
-  assert.ok(!it.view.isUnanimous(), 'n2 compares whole texts, and finds that n3 differs')
+  const beside = { ...NO_MEMBER_FACTS, metallbMembers: new Set(['n2']), ignoresNamespaces: true }
+  assert.deepEqual([it.view.facts(), it.view.isUnanimous()], [beside, false])
   it.ring.become({ ...ALL_ALIVE, n2: 'dead' })
   assert.equal(it.ring.published, 'x=1 off=eth1/4')
+  const { metallbMembers, unable, lans, avoided, unhealthy } = it.view.facts()
+  assert.deepEqual(
+    [metallbMembers, unable, lans, avoided, unhealthy].map((some) => [...some.keys()].join()),
+    ['', 'n1,n3', 'n3', 'n3', 'n3'],
+  )
   assert.ok(it.view.isUnanimous())
 })
 
 test('beside speakers of MetalLB, a node without any interface that can answer leaves until it has one', async () => {
   using it = start({ muteMs: 10 })
-  it.ring.old = ['n2']
+  it.ring.metallb = ['n2']
   it.ring.become(ALL_ALIVE)
   it.view.meet(['10.0.0.1'])
   assert.equal(it.alive(), 'n1 n2 n3')
@@ -235,7 +231,7 @@ test('beside speakers of MetalLB, a node without any interface that can answer l
   it.ring.become({ n1: 'alive', n2: 'alive', n3: 'alive' })
   it.view.joinElection(out())
   assert.deepEqual([it.ring.isMember, it.alive()], [true, 'n1 n2 n3'])
-  it.ring.old = []
+  it.ring.metallb = []
   it.ring.become(ALL_ALIVE)
   it.view.joinElection({ unable: new Set(['*/4']), lans: '', isMute: true })
   assert.deepEqual([it.ring.isMember, it.alive()], [true, 'n1 n2 n3'])
@@ -266,21 +262,18 @@ test('the speakers are unknown until their addresses are', () => {
 
 const LANS = '0|10.0.0.0/24;100|10.100.0.0/24'
 
-test('the LANs of the nodes count only while all living speakers elect by them', () => {
+test('all speakers hear the LANs of the nodes', () => {
   using it = start({ metadata: 'x=1' })
   it.view.joinElection({ ...out('eth1/4'), lans: LANS })
-  assert.equal(it.ring.published, 'x=1 off=eth1/4', 'a speaker of 0.1.0 may be among the others')
-  it.ring.withoutLans = ['n2']
+  assert.equal(it.ring.published, `x=1 off=eth1/4,lans=${LANS}`)
   it.ring.become(ALL_ALIVE, { n1: it.ring.published, n2: 'x=1', n3: `x=1 off=lans=${LANS}` })
   it.view.meet(['10.0.0.1'])
-  assert.equal(it.ring.published, `x=1 off=eth1/4,lans=${LANS}`)
-  assert.deepEqual([it.view.lans(), it.view.isUnanimous()], [undefined, true])
-  assert.deepEqual([...it.view.unable()!], [['n1', new Set(['eth1/4'])]])
-  it.ring.become({ ...ALL_ALIVE, n2: 'left' })
-  const lans = it.view.lans()!
+  assert.ok(it.view.isUnanimous())
+  const { unable, lans } = it.view.facts()
+  assert.deepEqual([...unable], [['n1', new Set(['eth1/4'])]])
   assert.deepEqual([...lans.keys()], ['n1', 'n3'])
   it.ring.become({ ...ALL_ALIVE, n2: 'dead' })
-  assert.equal(it.view.lans(), lans, 'the same object until it changes')
+  assert.equal(it.view.facts().lans, lans, 'the same object until it changes')
 })
 
 test('a node whose LANs do not fit into the metadata tells none of them', () => {
@@ -291,58 +284,41 @@ test('a node whose LANs do not fit into the metadata tells none of them', () => 
   assert.equal(it.ring.published, 'off=eth1/4')
 })
 
-test('a speaker tells that it is avoided, and its offer, in items that 0.2.0 skips', () => {
+test('a speaker tells that it is avoided, and its offer', () => {
   const ring = new FakeRing()
   using view = new RingView(ring, { meetMs: NEVER_MS })
   view.joinElection({ unable: new Set(['eth1/4']), lans: '', isMute: false, rank: 'drained' })
   view.setOffer('a|b')
   assert.equal(ring.published, 'off=eth1/4,avoid=1,pass=a|b')
   assert.deepEqual(
-    [view.avoided(), view.unable()?.get('n1')],
+    [view.facts().avoided, view.facts().unable.get('n1')],
     [new Set(['n1']), new Set(['eth1/4'])],
   )
   assert.deepEqual(view.offers(), [{ name: 'n1', address: '10.0.0.1', offer: 'a|b' }])
-  ring.withoutLans = ['n2']
-  ring.become({ n1: 'alive', n2: 'alive' })
-  assert.deepEqual([view.avoided(), view.offers()?.length], [undefined, 2])
-  ring.old = ['n2']
+  ring.metallb = ['n2']
   ring.become({ n1: 'alive', n2: 'alive' })
   assert.deepEqual([ring.published, view.offers()], ['', undefined])
 })
 
-test('an unhealthy node ranks behind a drained one only when no speaker of 0.3.0 lives', () => {
+test('an unhealthy node says that it is avoided, too', () => {
   const ring = new FakeRing()
   using view = new RingView(ring, { meetMs: NEVER_MS })
-  ring.withTwoRanks = ['n2']
   ring.become({ n1: 'alive', n2: 'alive' }, { n2: 'off=avoid=1' })
   view.joinElection({ unable: new Set(), lans: '', isMute: false, rank: 'unhealthy' })
   assert.equal(ring.published, 'off=avoid=1,sick=1')
+  const { avoided, unhealthy, unable } = view.facts()
   assert.deepEqual(
-    [view.avoided(), view.unhealthy(), view.unable()],
-    [new Set(['n1', 'n2']), undefined, new Map()],
+    [avoided, unhealthy, unable],
+    [new Set(['n1', 'n2']), new Set(['n1']), new Map()],
   )
-  ring.withTwoRanks = []
-  ring.become({ n1: 'alive', n2: 'alive' })
-  assert.deepEqual([view.avoided(), view.unhealthy()], [new Set(['n1', 'n2']), new Set(['n1'])])
 })
 
-test('an interface without an address is a guess only when no speaker of 0.4.0 lives', () => {
-  const ring = new FakeRing()
-  using view = new RingView(ring, { meetMs: NEVER_MS })
-  const guesses = [['n2'], [], ['n2']].map((earlier) => {
-    ring.withoutEvidence = earlier
-    ring.become({ n1: 'alive', n2: 'alive' }, { n2: 'off=lans=0' })
-    return view.lans()!.get('n2')![0]!.isGuess === true
-  })
-  assert.deepEqual(guesses, [false, true, false])
-})
-
-test('the election ignores namespaces only while such a speaker lives', () => {
+test('the election ignores namespaces only while a speaker of 0.5.0 lives', () => {
   using it = start()
-  it.ring.old = ['n2']
+  it.ring.withoutHosts = ['n2']
   const answers = ['alive', 'dead'].map((n2) => {
     it.ring.become({ n1: 'alive', n2 })
-    return it.view.ignoresNamespaces()
+    return it.view.facts().ignoresNamespaces
   })
   assert.deepEqual(answers, [true, false])
 })

@@ -3,8 +3,8 @@
 // address. One that leaves would see all others go. Both times this file holds the answer back.
 import { EventEmitter } from 'node:events'
 import type { NodeRank } from '../../reconciler/speaker/avoidance.ts'
-import type { NodeLans } from '../../reconciler/speaker/election/node-lans.ts'
-import type { UnableLinks, UnableNodes } from '../../reconciler/speaker/election/unable-links.ts'
+import type { MemberFacts } from '../../reconciler/speaker/election/l2-world.ts'
+import type { UnableLinks } from '../../reconciler/speaker/election/unable-links.ts'
 import { type SpeakerContact, speakerContacts } from '../../report/speaker-contacts.ts'
 import {
   type MemberKnowledge,
@@ -32,10 +32,7 @@ interface RingRow {
   readonly address: string
   readonly state: string
   readonly meta: string
-  readonly isExtended: boolean
-  readonly electsByLans: boolean
-  readonly electsByHealth: boolean
-  readonly electsByEvidence: boolean
+  readonly isFerrule: boolean
   readonly electsByHosts: boolean
 }
 
@@ -88,10 +85,7 @@ type Events = { change: []; regained: []; revived: [] }
 interface RingAnswers {
   readonly alive: ReadonlySet<string>
   readonly isUnanimous: boolean
-  readonly unable: UnableNodes | undefined
-  readonly lans: NodeLans | undefined
-  readonly avoided: ReadonlySet<string> | undefined
-  readonly unhealthy: ReadonlySet<string> | undefined
+  readonly facts: MemberFacts
 }
 
 export class RingView extends EventEmitter<Events> implements Disposable {
@@ -109,7 +103,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #expected: readonly string[] | undefined
   #timer: NodeJS.Timeout | undefined
   #muteTimer: NodeJS.Timeout | undefined
-  /** No interface could answer for `muteMs`, beside speakers that do not know it. */
+  /** No interface could answer for `muteMs`, beside speakers of MetalLB. */
   #isMute = false
   #hasMet = false
   #isCutOff = false
@@ -147,55 +141,23 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     return this.#hasMet ? this.#ring.alive() : NO_MEMBERS
   }
 
-  /** True when all living speakers decide in the same way as this one. */
+  /** True when all living speakers have the same rule for owners as this one. */
   isUnanimous(): boolean {
     if (this.#final) return this.#final.isUnanimous
-    const living = this.#livingRows()
-    // Speakers of earlier versions compare the whole texts, so all others must do the same beside them.
-    const isSame = living.every(({ isExtended }) => isExtended)
-      ? ({ meta }: RingRow) => ruleIn(meta) === this.#metadata
-      : ({ meta }: RingRow) => meta === this.#metadata
-    return living.every(isSame)
+    return this.#livingRows().every(({ meta }) => ruleIn(meta) === this.#metadata)
   }
 
-  /** The same object until it changes. Undefined unless all living speakers read it. */
-  unable(): UnableNodes | undefined {
-    if (this.#final) return this.#final.unable
-    return this.#hasOldSpeakers() ? undefined : this.#facts.of(this.#livingRows()).unable
-  }
-
-  /** The same object until it changes. Undefined unless all living speakers elect by it. */
-  lans(): NodeLans | undefined {
-    if (this.#final) return this.#final.lans
-    return this.#hasEarlierElection() ? undefined : this.#facts.of(this.#livingRows()).lans
-  }
-
-  /** The same set until it changes. Undefined unless all living speakers elect by it. */
-  avoided(): ReadonlySet<string> | undefined {
-    if (this.#final) return this.#final.avoided
-    return this.#hasEarlierElection() ? undefined : this.#facts.of(this.#livingRows()).avoided
-  }
-
-  /** The same set until it changes. Undefined unless all living speakers elect by it. */
-  unhealthy(): ReadonlySet<string> | undefined {
-    if (this.#final) return this.#final.unhealthy
-    const living = this.#livingRows()
-    const isElectedBy = living.every(({ electsByHealth }) => electsByHealth)
-    return isElectedBy ? this.#facts.of(living).unhealthy : undefined
-  }
-
-  /** Whether a living speaker knows no hosts and guests of shared addresses. */
-  ignoresNamespaces(): boolean {
-    return this.#livingRows().some(({ electsByHosts }) => !electsByHosts)
+  facts(): MemberFacts {
+    return this.#final?.facts ?? this.#facts.of(this.#livingRows()).election
   }
 
   knowledge(): MemberKnowledge {
     return this.#facts.of(this.#livingRows()).knowledge
   }
 
-  /** All living speakers. Undefined while this one cannot tell them its own offer. */
+  /** All living speakers. Undefined beside speakers of MetalLB, which take no part in the hand-over. */
   offers(): readonly OfferingSpeaker[] | undefined {
-    if (this.#hasOldSpeakers()) return undefined
+    if (this.#isBesideMetallb()) return undefined
     const living = this.#livingRows()
     const { offers } = this.#facts.of(living)
     return living.map(({ name, address }) => ({ name, address, offer: offers.get(name) }))
@@ -252,14 +214,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
 
   /** This node goes on with what it has while the others take over. */
   async leave(): Promise<void> {
-    this.#final ??= {
-      alive: this.alive(),
-      isUnanimous: this.isUnanimous(),
-      unable: this.unable(),
-      lans: this.lans(),
-      avoided: this.avoided(),
-      unhealthy: this.unhealthy(),
-    }
+    this.#final ??= { alive: this.alive(), isUnanimous: this.isUnanimous(), facts: this.facts() }
     this[Symbol.dispose]()
     if (this.#isMember) await this.#ring.leave()
   }
@@ -276,7 +231,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
 
   /** Speakers of MetalLB elect any member, whatever its interfaces can do. */
   #watchMuteness(): void {
-    if (this.#candidacy?.isMute && this.#hasOldSpeakers()) {
+    if (this.#candidacy?.isMute && this.#isBesideMetallb()) {
       this.#muteTimer ??= setTimeout(() => {
         this.#isMute = true
         this.joinElection(this.#candidacy)
@@ -288,11 +243,9 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     this.#isMute = false
   }
 
-  /** Beside speakers of earlier versions the metadata stays as they know it, because they compare all of it. */
+  /** Beside speakers of MetalLB this one tells only its rule. They read none of the facts, so no speaker may act on them. */
   #publish(): void {
-    const candidacy = this.#hasOldSpeakers() ? undefined : this.#candidacy
-    // Such a speaker may be among those not met yet. It would give up a rule for owners when it sees another text.
-    const isSafe = this.#hasMet || this.#metadata === ''
+    const candidacy = this.#isBesideMetallb() ? undefined : this.#candidacy
     // New metadata refutes a death. A node that sends but does not receive would get its addresses back by that.
     if (!this.#ring.isCutOff()) {
       const { api } = this.#livingRows().length > 1 ? (candidacy ?? {}) : this.#knowledge
@@ -302,9 +255,9 @@ export class RingView extends EventEmitter<Events> implements Disposable {
       rule: this.#metadata,
       unable: candidacy?.unable ?? new Set(),
       rank: candidacy?.rank,
-      ...(isSafe && candidacy && this.#knowledge),
-      lans: (isSafe && candidacy?.lans) || '',
-      offer: isSafe && candidacy ? this.#offer : '',
+      ...(candidacy && this.#knowledge),
+      lans: candidacy?.lans ?? '',
+      offer: candidacy ? this.#offer : '',
     })
     if (text === this.#published) return
     this.#published = text
@@ -364,12 +317,8 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     return addresses.every((address) => members.has(address))
   }
 
-  #hasOldSpeakers(): boolean {
-    return this.#livingRows().some(({ isExtended }) => !isExtended)
-  }
-
-  #hasEarlierElection(): boolean {
-    return this.#livingRows().some(({ electsByLans }) => !electsByLans)
+  #isBesideMetallb(): boolean {
+    return this.#livingRows().some(({ isFerrule }) => !isFerrule)
   }
 
   #livingRows(): readonly RingRow[] {

@@ -27,7 +27,7 @@ const BASE = [pool('p', ['192.0.2.0/24']), node('n1', DRAIN), ...web('web', '192
 const BGP = [bgpAd('all'), peer('router')]
 const HANDOVER = { durationMs: 60_000 }
 const PASSING = { handover: HANDOVER }
-const RING = { members: new Set(['n1', 'n2']), avoided: new Set(['n1']) }
+const RING = { members: new Set(['n1', 'n2']), avoided: new Set(['n1']), isBesideMetallb: false }
 
 const sessions = (...states: string[]) =>
   states.map((bgpStatus, at) => ({
@@ -35,12 +35,12 @@ const sessions = (...states: string[]) =>
   }))
 const UP = 'Established'
 
-function watching(objects: Given[], ring: Omit<NonNullable<DrainInput['layer2']>, 'isTaken'> = {}) {
+function watching(objects: Given[], ring: Partial<DrainInput['layer2']> = {}) {
   const given = { ...world([...BASE, ...objects]), ...PLAN_FLAGS, node: 'n1', hostname: 'n1' }
   const input = {
     plan: planSpeaker({ ...given, ...ring }),
     bgp: { isTaken: true },
-    layer2: { isTaken: true, ...ring },
+    layer2: { isTaken: true, isBesideMetallb: false, ...ring },
     handover: undefined,
   }
   const facts = {
@@ -141,7 +141,7 @@ for (const [why, objects, ring] of [
   })
 }
 
-const BOTH_AVOIDED = { members: RING.members, avoided: RING.members }
+const BOTH_AVOIDED = { members: RING.members, avoided: RING.members, isBesideMetallb: false }
 
 test('a drain waits for a node that has just booted', async () => {
   const { at } = watching([...BGP, node('n2')], BOTH_AVOIDED)
@@ -174,8 +174,11 @@ test('an unhealthy node leaves its Services to a drained one', async () => {
   assert.match(await at(5), /^True Drained/)
 })
 
-test('beside earlier speakers a layer 2 address stays', async () => {
-  const { at } = watching([l2Ad('all'), node('n2')], { members: new Set(['n1', 'n2']) })
+test('beside speakers of MetalLB a layer 2 address stays', async () => {
+  const { at } = watching([l2Ad('all'), node('n2')], {
+    members: RING.members,
+    isBesideMetallb: true,
+  })
   assert.match(await at(0), /^False MixedSpeakers/)
 })
 

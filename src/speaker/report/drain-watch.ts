@@ -12,7 +12,6 @@ import {
   heirsAmong,
   stayingServices,
 } from '../../reconciler/speaker/drain-outlook.ts'
-import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
 import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'
 import { type DrainFacts, reportDrain } from '../../report/drain-condition.ts'
 import type { HandoverState } from '../../report/handover-condition.ts'
@@ -46,7 +45,7 @@ export interface DrainInput {
   readonly plan: SpeakerPlan
   readonly bgp: Pick<BgpState, 'isTaken'>
   readonly layer2:
-    | (Pick<Layer2State, 'isTaken'> & Pick<L2World, 'members' | 'avoided' | 'unhealthy'>)
+    | Pick<Layer2State, 'isTaken' | 'isBesideMetallb' | 'members' | 'avoided' | 'unhealthy'>
     | undefined
   readonly handover: Pick<HandoverState, 'durationMs' | 'failure'> | undefined
 }
@@ -112,7 +111,7 @@ export class DrainWatch implements Disposable {
       return undefined
     }
     if (this.#isStopped && this.#report) return this.#report
-    const isMixed = !!layer2?.members && !layer2.avoided && (plan.l2?.statuses.length ?? 0) > 0
+    const isMixed = layer2?.isBesideMetallb === true && (plan.l2?.statuses.length ?? 0) > 0
     const hasIbgp = neighborsOf(plan).some(({ isInternal }) => isInternal)
     this.#report = reportDrain({ causes, isMixed, hasIbgp, ...this.#progressOf(world, input) })
     const everyMs = LOOK_EVERY_MS[this.#report.condition.status === 'True' ? 'drained' : 'moving']
@@ -169,7 +168,8 @@ export class DrainWatch implements Disposable {
     const isSent = bgp.isTaken && plan.avoided && (this.#move || !this.#options.isSending())
     if (plan.frr.routers.length > 0 && !isSent) return 'frr'
     if (!layer2) return 'layer2'
-    const isKnown = !layer2.members?.has(plan.node) || (layer2.avoided?.has(plan.node) ?? true)
+    const { members, avoided, isBesideMetallb } = layer2
+    const isKnown = isBesideMetallb || !members?.has(plan.node) || avoided?.has(plan.node)
     return plan.l2 && !(layer2.isTaken && isKnown) ? 'layer2' : undefined
   }
 
@@ -179,7 +179,9 @@ export class DrainWatch implements Disposable {
     const members = layer2?.members
     // An unhealthy node also gives way to drained ones.
     const isUnhealthy = nodeRankOf(whyAvoided(world, node)) === 'unhealthy'
-    const avoided = (isUnhealthy ? layer2?.unhealthy : undefined) ?? layer2?.avoided
+    // Where the gossip tells no ranks, the Node objects do.
+    const ranks = members?.size && !layer2?.isBesideMetallb ? layer2 : undefined
+    const avoided = isUnhealthy ? ranks?.unhealthy : ranks?.avoided
     const isPassing = handover !== undefined
     const input = {
       config,

@@ -24,11 +24,10 @@ import type {
 import { type FrameOutcome, OUTCOME_NAMES } from '../../../src/l2/wire/frame.ts'
 import { Metrics } from '../../../src/metrics/record.ts'
 import { openLog } from '../../../src/program/log.ts'
-import type { NodeLans } from '../../../src/reconciler/speaker/election/node-lans.ts'
 import {
-  ALL_ABLE,
-  type UnableNodes,
-} from '../../../src/reconciler/speaker/election/unable-links.ts'
+  type MemberFacts,
+  NO_MEMBER_FACTS,
+} from '../../../src/reconciler/speaker/election/l2-world.ts'
 import type { ObserverEdge } from '../../../src/speaker/bgp/session-monitor.ts'
 import type {
   OwnershipEdge,
@@ -75,7 +74,6 @@ export class FakeFrr extends EventEmitter {
   storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()
-  sessions = async () => []
 }
 
 export class FakeObserver extends EventEmitter implements ObserverEdge {
@@ -157,12 +155,11 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
 
 export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdges['gossip']> {
   readonly knowledge = () => new Map()
-  readonly ignoresNamespaces = () => false
   #alive: ReadonlySet<string> = new Set()
   readonly isEligible = true
   /** The latest argument of `joinElection`. */
   candidacy: Candidacy | undefined
-  unableNodes: UnableNodes = ALL_ABLE
+  told: Partial<MemberFacts> = {}
 
   constructor(...names: string[]) {
     super()
@@ -171,14 +168,7 @@ export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdge
 
   alive = () => this.#alive
   speakers = () => []
-  unable = () => this.unableNodes
-  nodeLans: NodeLans | undefined
-  lans = () => this.nodeLans
-  /** Undefined stands for speakers of an earlier version. */
-  avoidedNodes: ReadonlySet<string> | undefined
-  avoided = () => this.avoidedNodes
-  unhealthyNodes: ReadonlySet<string> | undefined
-  unhealthy = () => this.unhealthyNodes
+  facts = () => ({ ...NO_MEMBER_FACTS, ...this.told })
 
   joinElection(candidacy: Candidacy | undefined): void {
     this.candidacy = candidacy

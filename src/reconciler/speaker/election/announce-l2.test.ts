@@ -150,7 +150,7 @@ for (const [name, situation, first, second] of [
     {
       spec: LOCAL,
       endpoints: [ON1, on(ON2, ENDING)],
-      options: { unable: new Map() },
+      options: { members: new Set(['iris1', 'iris2']) },
     },
     'yes',
     'noLocalEndpoints iris1',
@@ -160,7 +160,7 @@ for (const [name, situation, first, second] of [
     {
       spec: LOCAL,
       endpoints: [ON1, ON2].map((one) => on(one, ENDING)),
-      options: { unable: new Map() },
+      options: { members: new Set(['iris1', 'iris2']) },
     },
     'otherOwner iris2',
     'yes',

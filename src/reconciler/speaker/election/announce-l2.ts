@@ -63,7 +63,7 @@ export type L2Decision = (
   readonly unanswered?: readonly UnansweredAddress[]
   /** Only of a Service with several slots. The other fields then sum up those that this node answers for; see `bySlot`. */
   readonly slots?: readonly L2Slot[]
-  /** One node answers for several slots, because a living speaker cannot spread them. */
+  /** One node answers for several slots, because a speaker of MetalLB takes part in the election. */
   readonly isUnspread?: true
 }
 
@@ -177,7 +177,7 @@ function decideSlot(
     const detail = isOwnFault && { detail: faultsOf(links, questionOf(context, ads, address)) }
     return { ...no(because, pool, owner), ...insteadOf, ...detail }
   }
-  // The election stays as it is, because speakers of MetalLB and of earlier versions take part in it.
+  // The election stays as it is, because speakers of MetalLB may take part in it.
   const { nodeAt, gateways } = context
   const own = addresses.filter(
     ({ text }) => (nodeAt.get(text) ?? owner) === owner && !gateways.has(text),

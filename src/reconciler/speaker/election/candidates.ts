@@ -64,12 +64,11 @@ export interface NotOnL2 {
 }
 
 export interface ServiceContext extends AddressContext {
-  /** All living speakers know what this node knows, see `unable` of `L2World`. Otherwise the rules are MetalLB's. */
-  readonly isFerruleOnly: boolean
-  /** False beside speakers that elect one node for all addresses of a Service. */
-  readonly spreadsSlots: boolean
-  /** Only beside speakers of an earlier version: the other members. */
-  readonly currentMembers?: ReadonlySet<string> | undefined
+  /** Without the gossip, it is unknown whether the other speakers are MetalLB's. */
+  readonly hasGossip: boolean
+  readonly isBesideMetallb: boolean
+  /** Only beside MetalLB: the other members. */
+  readonly ferruleMembers?: ReadonlySet<string> | undefined
 }
 
 export function serviceOnL2(
@@ -101,26 +100,26 @@ export function serviceInPool(
   const chosen = slices && place?.chosen
   if (chosen?.served.has(serviceKey(service)) === false)
     return { because: 'sharersElsewhere', pool }
-  const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
+  const { hasGossip, isBesideMetallb, ferruleMembers } = context
+  // MetalLB does not prefer a ready Pod to one that terminates, and it elects one node for all addresses of a Service.
+  const nodesWithPods = hasGossip && !isBesideMetallb ? readyNodes : servingNodes
   const ownNodes = slices && needsOwnPod(service.spec) ? nodesWithPods(slices) : undefined
   const nodes = chosen?.nodes ?? ownNodes
-  const { currentMembers } = context
-  const needsCurrent =
-    currentMembers && !isKnownToEarlierVersions(context, { pool, addresses }, service)
+  const needsFerrule = ferruleMembers && !isKnownToMetallb(context, { pool, addresses }, service)
   return {
     pool,
     addresses,
-    slots: context.spreadsSlots && hasSeveral(addresses) ? slotsOf(addresses) : [addresses],
+    slots: !isBesideMetallb && hasSeveral(addresses) ? slotsOf(addresses) : [addresses],
     electedBy: place?.electedBy ?? addresses[0]!,
     ...(place?.hostLabels && { isGuest: true }),
     ads,
-    localNodes: needsCurrent ? (nodes?.intersection(currentMembers) ?? currentMembers) : nodes,
+    localNodes: needsFerrule ? (nodes?.intersection(ferruleMembers) ?? ferruleMembers) : nodes,
     ...(chosen && { ownNodes: ownNodes ?? 'all' }),
   }
 }
 
-/** They announce a Service only if it has their class, and `spec.addresses` of one pool has all its addresses. */
-function isKnownToEarlierVersions(
+/** MetalLB announces a Service only if it has the usual class, and `spec.addresses` of one pool has all its addresses. */
+function isKnownToMetallb(
   { lbClass }: AddressContext,
   { pool, addresses }: PoolAndAddresses,
   service: Service,

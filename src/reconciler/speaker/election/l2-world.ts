@@ -1,10 +1,41 @@
 // Pure. The inputs of the layer 2 election: the objects, and what the gossip and this node's interfaces add to them.
 import type { L2Link } from '../../../l2/layer2.ts'
 import type { SpeakerWorld } from '../announce.ts'
-import type { NodeLans } from './node-lans.ts'
-import type { UnableNodes } from './unable-links.ts'
+import { NO_LANS, type NodeLans } from './node-lans.ts'
+import { ALL_ABLE, type UnableNodes } from './unable-links.ts'
 
-export interface L2World extends SpeakerWorld {
+/** What the gossip tells about the members. Each field stays the same object until it changes. */
+export interface MemberFacts {
+  /**
+   * The members that run MetalLB. All speakers must elect the same owner, so beside such a member the election is that of
+   * MetalLB, and the next four fields are empty.
+   */
+  readonly metallbMembers: ReadonlySet<string>
+  /** The interfaces that cannot answer now. */
+  readonly unable: UnableNodes
+  readonly lans: NodeLans
+  /** The members that say that they are drained or unhealthy. */
+  readonly avoided: ReadonlySet<string>
+  /** Those of them that say that they are unhealthy. */
+  readonly unhealthy: ReadonlySet<string>
+  /** A member runs MetalLB or Ferrule 0.5.0, which know no hosts and guests of shared addresses. So all elect as it does. */
+  readonly ignoresNamespaces: boolean
+}
+
+export const NO_MEMBER_FACTS: MemberFacts = {
+  metallbMembers: new Set(),
+  unable: ALL_ABLE,
+  lans: NO_LANS,
+  avoided: new Set(),
+  unhealthy: new Set(),
+  ignoresNamespaces: false,
+}
+
+export const isBesideMetallb = ({ metallbMembers }: Partial<MemberFacts>): boolean =>
+  metallbMembers !== undefined && metallbMembers.size > 0
+
+/** An absent fact about the members counts as in `NO_MEMBER_FACTS`. */
+export interface L2World extends SpeakerWorld, Partial<MemberFacts> {
   /** Nodes with a living speaker, including this one. Absent without gossip: then every node counts that is not out of service. */
   readonly members?: ReadonlySet<string> | undefined
   /**
@@ -24,21 +55,6 @@ export interface L2World extends SpeakerWorld {
   readonly links?: readonly L2Link[] | undefined
   /** The addresses of this node's default gateways, the same set until it changes. Commands do not know them. */
   readonly gateways?: ReadonlySet<string> | undefined
-  /**
-   * The same object until it changes. Absent: not all living speakers know what this node knows, or there is no gossip.
-   * Then the election is exactly that of MetalLB.
-   */
-  readonly unable?: UnableNodes | undefined
-  /** The same object until it changes. Absent: not all living speakers prefer the nodes in the LAN of an address. */
-  readonly lans?: NodeLans | undefined
-  /** The members that say that they are avoided, the same set until it changes. Absent: not all members know that word. */
-  readonly avoided?: ReadonlySet<string> | undefined
-  /** Those of them that say that they are unhealthy. Absent: not all members rank them behind drained nodes. */
-  readonly unhealthy?: ReadonlySet<string> | undefined
-  /** The members that run an earlier version or MetalLB, and so take some Services for unserved. */
-  readonly earlierMembers?: ReadonlySet<string> | undefined
-  /** A member knows no hosts and guests of shared addresses, so all elect as it does. */
-  readonly ignoresNamespaces?: boolean | undefined
   /** Absent: the hash alone elects the owner, as in MetalLB. */
   readonly ownership?: Ownership | undefined
 }

@@ -34,15 +34,14 @@ interface Options {
   readonly ips?: string[]
   /** With externalTrafficPolicy Local. */
   readonly onlyPodOn?: string
-  readonly isBesideOldSpeakers?: boolean
-  readonly marksGuesses?: boolean
+  readonly isBesideMetallb?: boolean
   readonly preferred?: string
   readonly avoided?: string[]
 }
 
 /** The decisions of n1, n2 and n3. The hash elects n3 for 192.0.2.4, then n2. */
 function decide(links: readonly (readonly L2Link[])[], options: Options = {}): L2Decision[] {
-  const { interfaces = [], ips = ['192.0.2.4'], onlyPodOn, isBesideOldSpeakers } = options
+  const { interfaces = [], ips = ['192.0.2.4'], onlyPodOn, isBesideMetallb } = options
   const web = service('web', onlyPodOn ? { externalTrafficPolicy: 'Local' } : {}, { ips })
   const pods = slice('web', [{ nodeName: onlyPodOn ?? 'n1', addresses: ['10.1.0.1'] }])
   const nodes = NODES.map((name) => node(name, { name }))
@@ -59,13 +58,13 @@ function decide(links: readonly (readonly L2Link[])[], options: Options = {}): L
   const { pools } = base.config
   const byNode = <T>(of: (name: string, own: readonly L2Link[]) => T) =>
     new Map(NODES.map((name, at) => [name, of(name, links[at]!)]))
-  const gossip = !isBesideOldSpeakers && {
+  const gossip = !isBesideMetallb && {
     avoided: new Set(options.avoided),
     unable: byNode((name, own) => unableLinksOf(pools, name, own)),
     lans: new Map(
       [...byNode((name, own) => printLanLinks(pools, name, own))]
         .filter(([, text]) => text !== '')
-        .map(([name, text]) => [name, parseLanLinks(text, options)]),
+        .map(([name, text]) => [name, parseLanLinks(text)]),
     ),
   }
   const shared = { ...base, ...PLAN_FLAGS, members: new Set(NODES), ...gossip }
@@ -166,7 +165,6 @@ for (const [name, others, own, expected, options] of [
     [dead(card('eth1', V4))],
     'interfaceDown n2 eth1: it has no carrier',
   ],
-  ['a guess beside 0.4.0', ON_CARD, BARE, 'yes', { marksGuesses: false }],
   ['it has another subnet of the same LAN', [card('eth0', '10.0.0.0/24', V4)], [GOSSIP], 'yes'],
   ['it has a wider mask', ON_CARD, [card('eth1', '192.0.0.0/16')], 'yes'],
   [
@@ -184,13 +182,13 @@ for (const [name, others, own, expected, options] of [
     { interfaces: ['eth0'] },
   ],
   ['the pool is outside every subnet', [GOSSIP, card('eth1')], [GOSSIP], 'yes'],
-  ['it lacks the VLAN beside MetalLB', IN_VLAN, [GOSSIP], 'yes', { isBesideOldSpeakers: true }],
+  ['it lacks the VLAN beside MetalLB', IN_VLAN, [GOSSIP], 'yes', { isBesideMetallb: true }],
   [
     'its cable is pulled beside MetalLB',
     ON_CARD,
     [GOSSIP, dead(card('eth1', V4))],
     'noWorkingInterface n3 eth1: it has no carrier',
-    { isBesideOldSpeakers: true },
+    { isBesideMetallb: true },
   ],
   [
     'it lacks the VLAN and has the only Pod',

@@ -118,18 +118,16 @@ export function printLanLinks(
   return ads.length === 0 ? '' : [...new Set(texts)].sort().join(';')
 }
 
-/** `marksGuesses` is false beside speakers that take a guess for evidence, because all must elect the same node. */
-export const parseLanLinks = (text: string, { marksGuesses = true } = {}): LanLink[] =>
+export const parseLanLinks = (text: string): LanLink[] =>
   text.split(';').map((link) => {
     const [tag = '', ...fields] = link.split('|')
     const isAble = (family: Family): boolean => !fields.includes(`!${family}`)
-    const parsed: LanLink = {
+    return markGuess({
       name: fields.find((field) => field.startsWith('@'))?.slice(1) ?? '',
       tag,
       subnets: subnetsIn(fields),
       arp: isAble(4),
       ndp: isAble(6),
       ...(fields.includes('~') && { isUnsteady: true }),
-    }
-    return marksGuesses ? markGuess(parsed) : parsed
+    })
   })

@@ -57,10 +57,10 @@ for (const [what, itsPool, spec, ips, isKnown] of [
   ['a listed address of that pool', RELATIVE, {}, [ADDRESS], true],
   ['one address outside the pools', pool('pool', RANGE), DUAL, [ADDRESS, '2001:db8::1'], false],
 ] as const) {
-  test(`a speaker of an earlier version ${isKnown ? 'wins' : 'cannot win'} a Service with ${what}`, () => {
+  test(`a speaker of MetalLB ${isKnown ? 'wins' : 'cannot win'} a Service with ${what}`, () => {
     const objects = [itsPool, service('web', spec, { ips }), podOn('web', 'iris1')]
     const [winner = ''] = answering(objects)
-    const beside = answering(objects, { earlierMembers: new Set([winner]) })
+    const beside = answering(objects, { metallbMembers: new Set([winner]) })
     assert.equal(beside.length, 1)
     assert.equal(beside[0] === winner, isKnown)
   })

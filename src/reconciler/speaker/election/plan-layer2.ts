@@ -26,7 +26,7 @@ import {
 } from './candidates.ts'
 import { ElectionDraft } from './draft.ts'
 import { Elections } from './elect.ts'
-import type { L2World } from './l2-world.ts'
+import { isBesideMetallb, type L2World } from './l2-world.ts'
 import { NO_LANS } from './node-lans.ts'
 import { ownLinksOf } from './own-faults.ts'
 import { ownerPrioritiesOf, type SlotPriorities } from './ownership.ts'
@@ -80,7 +80,7 @@ export class Layer2Planner {
   #avoided: ReadonlySet<string> | undefined
   #unhealthy: ReadonlySet<string> | undefined
   #nodeAt: L2Context['nodeAt'] | undefined
-  #currentMembers: L2Context['currentMembers']
+  #ferruleMembers: L2Context['ferruleMembers']
   #draft = new ElectionDraft(this.#elections)
 
   /** True while the last plan may name a rival as the owner of an address. Only the responder may get such a plan. */
@@ -184,14 +184,14 @@ export class Layer2Planner {
   }
 
   #placesOf(world: L2World, candidates: Candidates): SharedPlaces {
-    // Before 0.5.0, a speaker elects for each Service alone. With two rules, each node could count on another one.
-    const hasEarlier = Boolean(world.earlierMembers?.size)
+    // MetalLB elects for each Service alone. With two rules, each node could count on another one.
+    const electsAlone = isBesideMetallb(world)
     const context = {
       ...this.#serviceContextOf(world),
       nodes: world.nodes,
-      ignoresNamespaces: hasEarlier || world.ignoresNamespaces,
+      ignoresNamespaces: electsAlone || world.ignoresNamespaces,
       // The same holds for a node with old objects. See `standsBy`.
-      candidates: hasEarlier || world.isBehind ? undefined : candidates,
+      candidates: electsAlone || world.isBehind ? undefined : candidates,
     }
     return this.#places.of(context, world)
   }
@@ -207,16 +207,15 @@ export class Layer2Planner {
   }
 
   #serviceContextOf(world: L2World): ServiceContext {
-    const { config, lbClass, unable, members, avoided, earlierMembers } = world
-    const current = earlierMembers?.size ? members?.difference(earlierMembers) : undefined
-    this.#currentMembers = keepIdentity(this.#currentMembers, current)
+    const { config, lbClass, members, metallbMembers } = world
+    const ofFerrule = metallbMembers?.size ? members?.difference(metallbMembers) : undefined
+    this.#ferruleMembers = keepIdentity(this.#ferruleMembers, ofFerrule)
     return {
-      currentMembers: this.#currentMembers,
       pools: this.#indexOf(config.pools),
       lbClass,
-      isFerruleOnly: unable !== undefined,
-      // The speakers that know of avoided nodes also know of slots.
-      spreadsSlots: !members || avoided !== undefined,
+      hasGossip: members !== undefined,
+      isBesideMetallb: isBesideMetallb(world),
+      ferruleMembers: this.#ferruleMembers,
     }
   }
 }
@@ -323,7 +322,7 @@ export function withoutSilent(plan: Layer2Decisions, silent: ReadonlySet<string>
   return { ...plan, l2: { ...plan.l2, statuses: statusesOf(answering) } }
 }
 
-/** Beside earlier speakers, the Services of an address may be elected by another address each. */
+/** Beside MetalLB or Ferrule 0.5.0, the Services of an address may be elected by another address each. */
 const lowerOf = (a: Uint8Array | undefined, b: Uint8Array): Uint8Array =>
   a && Buffer.compare(a, b) < 0 ? a : b
 

@@ -75,7 +75,7 @@ for (const [title, advertisement, options, expected] of [
   })
 }
 
-test('beside an earlier speaker, an address that Services share has the best of their ranks', () => {
+test('beside a speaker of 0.5.0, an address that Services share has the best of their ranks', () => {
   const sharer = (name: string, ...ips: string[]) => [
     service(name, {}, { ips }),
     podsOn(name, 'n1'),

@@ -188,7 +188,7 @@ test('the nth address of each family form one slot, and a node answers only for 
 })
 
 test('beside a speaker that cannot spread slots, the first address decides for all', () => {
-  const mixed = { ...worldOf(THREE), avoided: undefined }
+  const mixed = { ...worldOf(THREE), metallbMembers: new Set(['n1']) }
   const [owner] = ownersIn(worldOf({ ...THREE, ips: ipsOf(1) }))
   const { services, l2 } = new Layer2Planner().plan({ ...mixed, node: owner! })
   assert.equal(services[0]!.l2!.isUnspread, true)
