@@ -314,7 +314,7 @@ function whySilent(evidence: CauseEvidence, port: string): SessionCause {
   )
 }
 
-/** Stands for a cause while the speaker has found none. Speakers before 0.3.0 report only the last reset. */
+/** Stands for a cause while the speaker has found none. */
 export function unknownCause(state: string, lastReset?: string): SessionCause {
   if (state === 'Unknown') {
     return cause('FRRSilent', 'FRR does not report the session', READ_FRR_LOG)

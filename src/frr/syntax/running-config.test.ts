@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { adoptNumberedClasses, observeClasses, observePrefixes } from './running-config.ts'
+import { observeClasses, observePrefixes } from './running-config.ts'
 import { parseTree } from './tree.ts'
 
 for (const [name, text, classes] of [
@@ -19,28 +19,6 @@ for (const [name, text, classes] of [
   test(`classes that FRR runs: ${name}`, () =>
     assert.deepEqual([...observeClasses(parseTree(text))], classes))
 }
-
-const clause = (tag: number, community: string) =>
-  `route-map r1-out permit ${tag}0\n match tag ${tag}\n set community ${community} additive\n`
-const classMap = (name: string, tag: number) => `route-map svc-${name} permit 1\n set tag ${tag}\n`
-
-test('a class takes the number of the numbered class that sends neighbors the same attributes', () => {
-  const running = parseTree(
-    classMap('1', 1) + clause(1, '1:1') + classMap('2', 2) + clause(2, '2:2'),
-  )
-  const wanted = parseTree(
-    classMap('aa', 1) + clause(1, '2:2') + classMap('bb', 2) + clause(2, '3:3'),
-  )
-  const adopted = adoptNumberedClasses(running, () => wanted)
-  // `bb` is new. The numbers 1 and 2 stay in use until FRR no longer has the old classes.
-  assert.deepEqual(Object.fromEntries(adopted), { 1: 1, 2: 2, aa: 2 })
-})
-
-test('without a numbered class nothing is rendered for comparison', () => {
-  const running = parseTree(classMap('aa', 1) + clause(1, '1:1'))
-  const adopted = adoptNumberedClasses(running, () => assert.fail('rendered'))
-  assert.deepEqual([...adopted], [['aa', 1]])
-})
 
 const NETWORKS = `
 ip prefix-list network seq 5 permit 10.0.0.0/8

@@ -30,51 +30,6 @@ export function withStoredNumbers(
   return new Map([...running, ...others])
 }
 
-/**
- * Ferrule 0.1.0 named a class after its number: `route-map svc-7`. Gives each wanted class that neighbors
- * hear exactly like such a class that number, so that an upgrade does not announce every route again.
- * FRR 10.7 still repeats a route that bgpd loaded before it had a router ID: the new `network` line adds the ID.
- */
-export function adoptNumberedClasses(
-  running: ConfigTree,
-  readWanted: () => ConfigTree,
-): Map<string, number> {
-  const known = observeClasses(running)
-  const numbered = [...known].filter(([name, tag]) => name === String(tag))
-  if (numbered.length === 0) return known
-  const runningClauses = clausesByTag(running)
-  const numberOf = new Map(numbered.map(([, tag]) => [runningClauses.get(tag), tag]))
-  const wanted = readWanted()
-  const wantedClauses = clausesByTag(wanted)
-  for (const [name, tag] of observeClasses(wanted)) {
-    const number = numberOf.get(wantedClauses.get(tag))
-    if (number !== undefined && !known.has(name)) known.set(name, number)
-  }
-  return known
-}
-
-/** Tag → what each neighbor's outbound map sets for it. */
-function clausesByTag(tree: ConfigTree): Map<number, string> {
-  const clauses: { readonly tag: number; readonly text: string }[] = []
-  for (const [key, { lines }] of tree.contexts) {
-    const map = /^route-map (\S+-out) /.exec(key)?.[1]
-    const tag = Number(lines.get('match tag')?.split(' ')[2])
-    if (map === undefined || !tag) continue
-    const sets = [...lines.values()].filter((line) => line.startsWith('set '))
-    clauses.push({ tag, text: `${map}: ${sets.sort().join(', ')}` })
-  }
-  const byTag = Map.groupBy(clauses, ({ tag }) => tag)
-  return new Map(
-    [...byTag].map(([tag, those]) => [
-      tag,
-      those
-        .map(({ text }) => text)
-        .sort()
-        .join('\n'),
-    ]),
-  )
-}
-
 /** The prefixes of all `network` lines, in every router and address family. */
 export function observePrefixes(tree: ConfigTree): Set<string> {
   const prefixes = new Set<string>()

@@ -1,6 +1,5 @@
 // Sends FRR one model: chooses router IDs and class numbers that fit what FRR runs, renders the text, and reports the result.
 // Separate from frr-driver.ts, which decides what to send after a rejection.
-import { memoize } from '../../config/incremental/memoize.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import type { ApplyResult, ShortChange } from '../../frr/apply/apply.ts'
 import type { ConfSession } from '../../frr/apply/drift.ts'
@@ -9,11 +8,11 @@ import { splitConf } from '../../frr/raw/split.ts'
 import type { SessionStall, StalledSession } from '../../frr/sessions/session-repairs.ts'
 import type { SessionPlace } from '../../frr/sessions/sessions.ts'
 import {
-  adoptNumberedClasses,
+  observeClasses,
   observePrefixes,
   withStoredNumbers,
 } from '../../frr/syntax/running-config.ts'
-import { type ConfigTree, parseTree } from '../../frr/syntax/tree.ts'
+import type { ConfigTree } from '../../frr/syntax/tree.ts'
 import type { Metrics } from '../../metrics/record.ts'
 import type { Log } from '../../program/log.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
@@ -21,7 +20,6 @@ import { numberClasses } from '../../render/classes.ts'
 import type { FrrModel } from '../../render/model.ts'
 import { renderFrrConf } from '../../render/templates.ts'
 import type { FrrReload } from '../../report/process-status.ts'
-import { findOneHopSessions, keepOneHop, type SessionLook } from './one-hop-sessions.ts'
 import type { FrrRejection } from './rejection-problems.ts'
 import { type RenderedModel, renderModel, shortChange } from './short-change.ts'
 import { StableRouterIds } from './stable-router-ids.ts'
@@ -38,8 +36,6 @@ export interface FrrEdge {
   storedSessions(): Promise<readonly ConfSession[]>
   /** The BGP identifiers that FRR uses now, by VRF. */
   routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>>
-  /** Empty while bgpd is away. */
-  sessions(): Promise<readonly SessionLook[]>
   /** Starts a session now, whatever timer it waits for. False when FRR does not have the neighbor. */
   startSession(place: SessionPlace): Promise<boolean>
   /** Makes FRR finish the work of a session that is up. False when there is nothing to repair any more. */
@@ -70,9 +66,6 @@ export class ConfSender {
   readonly #routerIds: StableRouterIds
   /** Numbers of the route classes that FRR runs. Unknown at the start and after FRR may have changed. */
   #numbers: ReadonlyMap<string, number> | undefined
-  /** Read together with the numbers. */
-  #oneHop: ReadonlySet<string> = new Set()
-  readonly #keepOneHop = memoize(keepOneHop)
   /** The configuration that FRR took last. When FRR no longer runs it, another program changed it, or FRR restarted. */
   #taken: TakenConf | undefined
   /** The last configuration, if FRR rejected it. The same text is not sent again. */
@@ -125,7 +118,7 @@ export class ConfSender {
     // A change of FRR clears the field during any `await`.
     const known = (this.#numbers ??= await this.#numbersFor(planned))
     if (!known) return 'absent'
-    const model = await this.#routerIds.giveTo(this.#keepOneHop(planned, this.#oneHop), {
+    const model = await this.#routerIds.giveTo(planned, {
       inUse: () => this.#options.frr.routerIds(),
       isTaken: (id) => hasOtherNode(world, id),
     })
@@ -174,11 +167,7 @@ export class ConfSender {
       const running = await this.#options.frr.running()
       this.#isAbsent = false
       this.#announcedBefore ??= observePrefixes(running)
-      this.#oneHop = findOneHopSessions(running, await this.#options.frr.sessions())
-      const numbers = adoptNumberedClasses(running, () =>
-        parseTree(splitConf(renderFrrConf(wanted, numberClasses(wanted))).own),
-      )
-      return withStoredNumbers(numbers, await this.#options.frr.stored())
+      return withStoredNumbers(observeClasses(running), await this.#options.frr.stored())
     } catch (error) {
       const { routers, extras, texts } = wanted
       if (routers.length > 0 || extras !== '' || texts.length > 0) throw error

@@ -508,17 +508,16 @@ test('after a restart of the speaker, a session keeps the setting that FRR runs 
   assert.deepEqual(component.problems(), [])
 })
 
-for (const release of ['0.1.0', '0.2.0']) {
-  test(`after an upgrade from ${release}, a session and the extra text stay as FRR runs them when it rejects the objects`, async () => {
+for (const stored of ['nothing', 'the rejected versions']) {
+  test(`if the last speaker has stored ${stored}, a session and the extra text stay as FRR runs them when it rejects the objects`, async () => {
     const secret = { peerAddress: '10.0.0.2', password: 'old', holdTime: '90s' }
     const given = (fields: object, text: string) =>
       world([...objects(good, peer('bad', { ...secret, ...fields })), extras(text)])
     const edited = given({ holdTime: '33s', password: 'new', peerPort: 1179 }, 'no such line')
     const [old, storing] = [start(), start()]
     await old.apply(given({}, 'route-map x permit 5'))
-    // 0.1.0 stored nothing, and 0.2.0 the versions that FRR rejects.
     await storing.apply(edited)
-    const { frr, component, apply } = start(release === '0.2.0' ? storing.component : undefined)
+    const { frr, component, apply } = start(stored === 'nothing' ? undefined : storing.component)
     frr.text = old.frr.text
     frr.storedExtras = async () => 'route-map x permit 5'
     frr.rejected = /neighbor 10\.0\.0\.2 (timers \d+ 33|password new|port)|no such line/
@@ -629,22 +628,16 @@ test('a metric counts the lines that the speaker restores in FRR, not the ones t
   assert.equal(lines.filter((line) => line.includes('corrected')).length, 1)
 })
 
-for (const [name, isUp, spec, isMultihop] of [
-  ['a session that is down gets more hops', false, {}, true],
-  ['a session that is up with one hop stays as it is', true, {}, false],
-  ['ebgpMultiHop counts also for a session that is up', true, { ebgpMultiHop: true }, true],
-  ['BFD stays single-hop', false, { bfdProfile: 'fast' }, false],
-] as const) {
-  test(`localASN for a router of the same AS: ${name}`, async () => {
-    const { frr, apply } = start()
-    const settings = { peerASN: 64500, localASN: 64520 }
-    const given = (more: object) =>
-      world([...objects(peer('rr', { ...settings, ...more })), bfdProfile('fast')])
-    await apply(given({}))
-    frr.text = frr.text.replace(/.*ebgp-multihop.*\n/, '')
-    frr.sessions = async () => [{ vrf: 'default', peer: '10.0.0.1', isUp }]
-    frr.restart()
-    await apply(given(spec))
-    assert.equal(frr.text.includes('neighbor 10.0.0.1 ebgp-multihop 255'), isMultihop)
-  })
-}
+test('localASN for a router of the same AS gets more hops without BFD, whatever FRR has run', async () => {
+  const { frr, apply } = start()
+  const given = (more: object) =>
+    world([
+      ...objects(peer('rr', { peerASN: 64500, localASN: 64520, ...more })),
+      bfdProfile('fast'),
+    ])
+  await apply(given({ bfdProfile: 'fast' }))
+  assert.doesNotMatch(frr.text, /ebgp-multihop 255/)
+  frr.restart()
+  await apply(given({}))
+  assert.match(frr.text, /neighbor 10\.0\.0\.1 ebgp-multihop 255/)
+})

@@ -102,7 +102,7 @@ for (const [name, looks, expected] of [
     '30 default',
   ],
   [
-    'only a session with the 180 s of version 0.1.0 worked',
+    'only a session with a hold time of 180 s worked',
     [up(0, 180), down(500, EXPIRED), up(600, 30, 1), down(631, EXPIRED, 2)],
     '180 silent',
   ],

@@ -184,8 +184,8 @@ export class Rejections {
   }
 
   /**
-   * An upgrade must not end a session. Release 0.1.0 stored no versions, and 0.2.0 stored those that FRR rejects. Then only
-   * FRR knows the setting that it took.
+   * A restart of the speaker must not end a session. The last speaker may have been unable to store the versions that FRR took,
+   * or have stored the one that FRR now rejects. Then only FRR knows the setting that it runs.
    */
   #keepRunningSession(
     [peer, ...others]: readonly RejectedVersion[],
