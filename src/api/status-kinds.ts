@@ -78,7 +78,7 @@ const ReportedDrain = z.strictObject({
 })
 export type ReportedDrain = z.output<typeof ReportedDrain>
 
-/** MetalLB, and Ferrule before 0.4.0, write none of these fields. */
+/** MetalLB writes none of these fields. */
 const stateFacts = {
   errors: z
     .array(

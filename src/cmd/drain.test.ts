@@ -30,17 +30,18 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
 
   const dir = join(files.dir, '.status/ConfigurationState/metallb-system')
   await mkdir(dir, { recursive: true })
-  async function report(facts: Partial<DrainFacts>, reworded?: string): Promise<void> {
+  async function report(facts: Partial<DrainFacts>, more: object = {}): Promise<void> {
     const usual = { causes: [{ because: 'cordon' }], isMixed: false, hasIbgp: false } as const
     const { condition, drain } = reportDrain({ ...usual, ...facts })
     const state = {
       apiVersion: 'metallb.io/v1beta1',
       kind: 'ConfigurationState',
       metadata: { name: 'speaker-n1' },
-      // A released speaker writes only the sentence.
-      status: reworded
-        ? { conditions: [{ ...condition, message: reworded }], drain }
-        : { conditions: [condition] },
+      status: {
+        conditions: [{ ...condition, message: 'Commands read the fields' }],
+        drain,
+        ...more,
+      },
     }
     await writeFile(join(dir, 'speaker-n1.yaml'), JSON.stringify(state))
   }
@@ -63,12 +64,17 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
     /Layer 2: node n2 would answer.*\n {2}Node n1: this node is drained or unhealthy/,
   )
 
-  for (const reworded of [undefined, 'Other words']) {
-    await report({ causes: [{ because: 'drainLabel' }], waitsFor: 'layer2' }, reworded)
-    await assert.rejects(
-      ferrule('drain', 'n1', '--timeout=0'),
-      /^Error: .*label: its layer 2 addresses have not moved yet$/s,
-    )
-    await assert.rejects(ferrule('undrain', 'n1', '--timeout=0'), /^Error: .*has not reported that/)
+  await report({ causes: [{ because: 'drainLabel' }], waitsFor: 'layer2' })
+  await assert.rejects(
+    ferrule('drain', 'n1', '--timeout=0'),
+    /^Error: .*label: its layer 2 addresses have not moved yet$/s,
+  )
+  await assert.rejects(ferrule('undrain', 'n1', '--timeout=0'), /^Error: .*has not reported that/)
+
+  // The condition has arrived, and its fields have not.
+  for (const drain of [undefined, { reason: 'Moving', causes: [], why: '', progress: '' }]) {
+    await report({}, { drain })
+    for (const command of ['drain', 'undrain'])
+      await assert.rejects(ferrule(command, 'n1', '--timeout=0'), /^Error: .*has not reported/)
   }
 })

@@ -86,14 +86,19 @@ async function inCluster(
 
 const POLL_MS = 500
 
-/** Yields the speaker's report again and again, until the time is over. Undefined: it reports no drain. */
+/**
+ * Yields the speaker's report again and again, until the time is over. Undefined: it reports no drain. Skips a condition whose
+ * fields have not arrived.
+ */
 export async function* drainReports(
   node: DrainedNode,
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
 ): AsyncGenerator<DrainReport | undefined> {
   const end = performance.now() + timeoutMs
   for (;;) {
-    yield drainIn((await node.state())?.status)
+    const { condition, drain } = drainIn((await node.state())?.status) ?? {}
+    if (!condition) yield undefined
+    else if (drain?.reason === condition.reason) yield { condition, drain }
     if (performance.now() >= end) return
     await delay(POLL_MS, undefined, { signal })
   }

@@ -749,10 +749,11 @@ test('status and explain say that only an avoided node has a route', () => {
   const conditions = [
     { type: 'TrafficDrained', status: 'True', reason: 'Drained', message: '' } as const,
   ]
+  const drain = { reason: 'Drained', causes: ['drainLabel'], why: '', progress: '' }
   const reports = {
     routes: [claim('n1', 'r1')],
     sessions: sessions(UP, 'Idle'),
-    states: [state('n1', { conditions })],
+    states: [state('n1', { conditions, drain })],
   }
   const { status, explain } = ask([...BGP, web()], reports)
   for (const text of [status, explain])

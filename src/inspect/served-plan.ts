@@ -3,7 +3,6 @@
 import * as z from 'zod'
 import { Condition } from '../api/fields/condition.ts'
 import { ReportedConflict } from '../api/status-kinds.ts'
-import { printProblem } from '../config/problem.ts'
 import {
   type ObservedSessions,
   type PeerSession,
@@ -14,7 +13,6 @@ import type { SettingsInUse } from '../frr/sessions/settings-in-use.ts'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { FrrModel } from '../render/model.ts'
 import type { NodeCondition } from '../report/node-conditions.ts'
-import { parseErrorSummary, parseTroubleSource } from '../report/released-sentences.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
 import type { UnreachedService } from '../report/verdict/unreached.ts'
 
@@ -110,16 +108,7 @@ const Plans = z.object({ speaker: Speaker })
 
 export type ServedPlan = z.output<typeof Speaker>
 
-export function readServedPlan(text: string): ServedPlan {
-  const { speaker } = Plans.parse(JSON.parse(text))
-  if (speaker.conflicts) return speaker
-  // A released speaker has them only as sentences.
-  const { conflicts } = parseErrorSummary(speaker.problems.map(printProblem).join('\n'))
-  return {
-    ...speaker,
-    conflicts: conflicts.map((conflict) => ({ ...conflict, node: speaker.node })),
-  }
-}
+export const readServedPlan = (text: string): ServedPlan => Plans.parse(JSON.parse(text)).speaker
 
 const Pending = z.object({ setting: z.string(), inUse: z.string(), configured: z.string() })
 const SessionSettings = z.object({
@@ -161,7 +150,7 @@ const Unreached = z.object({
   only: z.array(z.string()).exactOptional(),
   isUncertain: z.literal(true).exactOptional(),
 })
-const Trouble = z.object({ source: z.string().optional(), subject: z.string(), text: z.string() })
+const Trouble = z.object({ source: z.string(), subject: z.string(), text: z.string() })
 const Report = z.object({
   troubles: z.array(Trouble).default([]),
   unreached: z.object({ rows: z.array(Unreached) }).optional(),
@@ -182,7 +171,7 @@ export function readSpeakerMemory(text: string): SpeakerMemory {
     ...others,
     settings: new Map(sessions.rows.map((row) => [placeKey(row), row])),
     // The command asks FRR itself.
-    troubles: troubles.flatMap(({ subject, text, source = parseTroubleSource(subject) }) =>
+    troubles: troubles.flatMap(({ subject, text, source }) =>
       source === 'frr' ? [] : `${subject} ${text}`,
     ),
     unreached: unreached?.rows ?? [],

@@ -47,7 +47,6 @@ export interface StatusObject {
 export const STATUS_REFUSED = 'status-refused'
 
 /** The words of such a problem, by which `ferrule explain` finds it in a ConfigurationState. */
-export const API_REJECTS = 'the API server rejects the write of'
 
 export const keepsChanging = (rival: string): string =>
   `${rival} keeps changing its status, which Ferrule writes; exclude this kind from what that program manages`

@@ -1,7 +1,7 @@
 // Pure. The state of all nodes and Services, from objects in the API server alone. `ferrule status --cluster`, the page of
 // the cluster and the conditions of Services all read it.
 
-import { DRAIN_CONDITION } from '../api/status-kinds.ts'
+import type { ReportedDrain } from '../api/status-kinds.ts'
 import type { Problem } from '../config/problem.ts'
 import { NODE_NETWORK, NOT_ANNOUNCED } from '../config/remarks.ts'
 import type { World } from '../config/world.ts'
@@ -13,6 +13,7 @@ import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import { whyNodeExcluded } from '../reconciler/speaker/announce.ts'
 import type { ClusterNode } from './cluster-node.ts'
 import { CANNOT_DELIVER } from './delivery-faults.ts'
+import { printDrain } from './drain-condition.ts'
 import {
   conditionLines,
   isFaulty,
@@ -112,9 +113,16 @@ export interface ClusterFault {
   readonly isOfServices?: true
 }
 
+interface ExaminedNode extends ClusterNode {
+  /** Only if `avoided` describes this drain. */
+  readonly drain: ReportedDrain | undefined
+}
+
 export interface ClusterFindings {
   readonly status: ClusterStatusReport
   readonly faults: readonly ClusterFault[]
+  /** Those of `status`, with the fields behind their sentences. */
+  readonly nodes: readonly ExaminedNode[]
   /** By Service. Empty without the objects. */
   readonly verdicts: ReadonlyMap<string, ServiceVerdict>
   /** All warnings and notes. */
@@ -163,6 +171,7 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
     ...conditionLines(conditions.filter(isFaulty)).map(plainFault),
     ...(observation.states ? reportedOnce(current, unreached) : [UNREAD_PROBLEMS]).map(plainFault),
   ]
+  const nodes = nodesOf(observation, { states, ignoreExcludeLb, evidence, verdicts })
   const status = {
     at,
     sessions: sessions.length,
@@ -172,10 +181,10 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
     ...(objects ? { unreached } : {}),
     ...(unconfirmed.length > 0 ? { unconfirmed } : {}),
     ...(telling.length > 0 ? { remarks: telling } : {}),
-    nodes: nodesOf(observation, { conditions, states, ignoreExcludeLb, evidence, verdicts }),
+    nodes: nodes.map(({ drain: _, ...node }) => node),
     wrong: faults.map(printFault),
   }
-  return { status, faults, verdicts, remarks, evidence }
+  return { status, faults, nodes, verdicts, remarks, evidence }
 }
 
 export const printFault = ({ text, remedy }: ClusterFault): string =>
@@ -187,7 +196,6 @@ const UNREAD_PROBLEMS =
   'the ConfigurationStates cannot be read, so invalid objects and conflicts of addresses would not be shown'
 
 interface NodeContext extends Pick<ClusterFindings, 'verdicts'> {
-  readonly conditions: readonly ReportedCondition[]
   readonly states: readonly ReportedState[]
   readonly ignoreExcludeLb: boolean
   readonly evidence: Evidence
@@ -197,7 +205,7 @@ interface NodeContext extends Pick<ClusterFindings, 'verdicts'> {
 function nodesOf(
   { sessions, speakers, owners = [], objects }: ClusterObservation,
   context: NodeContext,
-): ClusterNode[] {
+): ExaminedNode[] {
   const nodes = objects?.world.nodes
   const sessionsOf = Map.groupBy(sessions, ({ status }) => status?.node ?? '')
   const podsOf = Map.groupBy(speakers ?? [], ({ node }) => node)
@@ -207,8 +215,7 @@ function nodesOf(
     ? verdicts.flatMap(({ address, layer2 }) => layer2.map((node) => ({ node, address })))
     : owners.map(({ node, service }) => ({ node, address: service }))
   const answersOf = Map.groupBy(answers, ({ node }) => node)
-  const drains = context.conditions.filter(({ type }) => type === DRAIN_CONDITION)
-  const drainOf = new Map(drains.map(({ node, message }) => [node, message]))
+  const drainOf = new Map(context.states.map(({ node, drain }) => [node, drain]))
   const versionOf = new Map(context.states.map(({ node, version }) => [node, version]))
   const names = new Set([...(nodes?.keys() ?? []), ...context.evidence.nodes.keys()])
   return [...names].sort(byName).map((node) => {
@@ -219,14 +226,16 @@ function nodesOf(
     const isReady = pod?.isReady ?? isHeard
     const ofPod = isReady ? 'ready' : pod ? 'notReady' : 'none'
     const all = sessionsOf.get(node) ?? []
+    const exclusion =
+      exclusionOf(context, nodes?.get(node)) ?? (claims === 'old' ? RANKS_LAST : undefined)
+    const drain = exclusion ? undefined : drainOf.get(node)
     return {
       node,
       speaker: !speakers ? 'unknown' : isJustLost ? 'lost' : ofPod,
       // The report of a speaker that is not ready may be that of its predecessor.
       version: (isReady ? versionOf.get(node) : undefined) ?? pod?.version,
-      avoided:
-        exclusionOf(context, nodes?.get(node)) ??
-        (claims === 'old' ? RANKS_LAST : drainOf.get(node)),
+      avoided: drain ? printDrain(drain) : exclusion,
+      drain,
       sessions: all.length,
       sessionsUp: isHeard ? all.filter(({ status }) => status?.bgpStatus === UP).length : 0,
       layer2: isHeard ? new Set(answersOf.get(node)?.map(({ address }) => address)).size : 0,

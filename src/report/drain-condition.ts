@@ -1,5 +1,5 @@
 // Pure. The condition TrafficDrained. True means that waiting is of no more use; only the reason Drained has no reservation.
-import { DRAIN_CONDITION } from '../api/status-kinds.ts'
+import { DRAIN_CONDITION, type ReportedDrain } from '../api/status-kinds.ts'
 import { countedNoun, printCause, someNames } from '../program/words.ts'
 import { type AvoidCause, explainAvoidance } from '../reconciler/speaker/avoidance.ts'
 import type { DrainReport } from './node-conditions.ts'
@@ -7,7 +7,7 @@ import type { HeirGap } from './verdict/heirs.ts'
 
 export interface DrainFacts {
   readonly causes: readonly AvoidCause[]
-  /** The node answers on layer 2, and not all speakers can avoid it. */
+  /** The node answers on layer 2 beside speakers of MetalLB, which cannot avoid it. */
   readonly isMixed: boolean
   readonly hasIbgp: boolean
   /** The step that has not ended yet. */
@@ -40,18 +40,18 @@ type Outcome = readonly [reason: string, words: string]
 export function reportDrain(facts: DrainFacts): DrainReport {
   const obstacle = obstacleIn(facts)
   const [reason, progress] = obstacle ?? endOf(facts)
-  const why = explainAvoidance(facts.causes)
-  const message = `${printAvoided(why)}; ${progress}`
-  return {
-    condition: { type: DRAIN_CONDITION, status: obstacle ? 'False' : 'True', reason, message },
-    drain: { reason, causes: facts.causes.map(({ because }) => because), why, progress },
-  }
+  const causes = facts.causes.map(({ because }) => because)
+  const drain = { reason, causes, why: explainAvoidance(facts.causes), progress }
+  const status = obstacle ? 'False' : 'True'
+  return { condition: { type: DRAIN_CONDITION, status, reason, message: printDrain(drain) }, drain }
 }
 
-export const printAvoided = (why: string): string => `The node is avoided, because ${why}`
+/** Commands of 0.5.0 take this sentence apart until the fields have arrived, so its frame stays. */
+export const printDrain = ({ why, progress }: ReportedDrain): string =>
+  `The node is avoided, because ${why}; ${progress}`
 
 const MIXED =
-  'layer 2 cannot move addresses beside speakers of MetalLB or of older versions: use the label node.kubernetes.io/exclude-from-external-load-balancers'
+  'layer 2 cannot move addresses beside speakers of MetalLB: use the label node.kubernetes.io/exclude-from-external-load-balancers'
 const RULE = 'a rule that lowers the preference of routes with the community 65535:0'
 /** RFC 4271 §5.1.5, and §5.1.2 for the copies of the AS number. */
 const IBGP = `Over iBGP only the own AS learns the lower preference, so routers beyond it, such as a spine, need ${RULE}`
@@ -76,7 +76,7 @@ function obstacleIn(facts: DrainFacts): Outcome | undefined {
   return connections && !isOverdue ? ['ConnectionsOpen', printOpen(connections)] : undefined
 }
 
-/** Has all reservations, and the reason of the first. Released commands know only LastNode. */
+/** Has all reservations, and the reason of the first. */
 function endOf({ staying = [], gap, whyUnseen, connections, hasIbgp }: DrainFacts): Outcome {
   const buts: Outcome[] = []
   if (staying.length > 0) buts.push(['LastNode', `no other node serves ${namesOf(staying)}`])

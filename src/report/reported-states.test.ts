@@ -4,7 +4,6 @@ import { problemAt } from '../config/problem.ts'
 import { type AvoidCause, nodeRankOf } from '../reconciler/speaker/avoidance.ts'
 import { reportDrain } from './drain-condition.ts'
 import {
-  drainIn,
   printReported,
   readStates,
   reportedAvoidance,
@@ -21,14 +20,11 @@ import {
   serviceProblems,
   UNANSWERED_CODE,
 } from './verdict/address-faults.ts'
-
-const released = (errorSummary: string, name = 'speaker-n1') =>
-  readStates([{ metadata: { name }, status: { errorSummary } }])[0]!
+import { SEPARATE_POOLS } from './verdict/findings.ts'
 
 const CONFLICT = { node: 'n1', address: '192.0.2.1', interface: 'eth0', mac: '02:00:00:00:00:02' }
 const FACT = 'answers for "192.0.2.1" on interface "eth0" of node "n1" with protocol "layer2"'
 
-// The sentences are those of 0.3.0. Its commands and controllers parse them, so today's must begin in the same way.
 const CONFLICTS: [Partial<NodeConflict>, string][] = [
   [{}, `another machine (02:00:00:00:00:02) ${FACT}`],
   [
@@ -51,47 +47,29 @@ const CONFLICTS: [Partial<NodeConflict>, string][] = [
     { ip: '10.0.0.2', otherNode: 'n2' },
     `node "n2" (02:00:00:00:00:02, 10.0.0.2) ${FACT}: if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration; otherwise remove the address from the interface of that node, where keepalived or kube-vip may have left it`,
   ],
+  [
+    { cause: 'otherCluster', isSilent: true },
+    `another cluster (02:00:00:00:00:02) ${FACT}, so this node does not: ${SEPARATE_POOLS}`,
+  ],
 ]
 
 for (const [fields, sentence] of CONFLICTS) {
-  test(`a conflict is the same as fields and as a released sentence: ${JSON.stringify(fields)}`, () => {
-    const conflict = { ...CONFLICT, ...fields }
-    assert.equal(printConflict(conflict), sentence)
-    const { conflicts, errors } = released(`Service default/web: ${sentence}`)
-    assert.deepEqual([conflicts, errors], [[conflict], []])
-  })
+  test(`the sentence of a conflict: ${JSON.stringify(fields)}`, () =>
+    assert.equal(printConflict({ ...CONFLICT, ...fields }), sentence))
 }
 
-const CAUSES: Partial<NodeConflict>[] = [
-  { cause: 'otherCluster', isSilent: true },
-  { cause: 'deafSpeaker', isSpeaker: true },
-  { cause: 'noApiServer', isSpeaker: true, isSilent: true },
-]
-
-for (const { cause, ...fields } of CAUSES) {
-  test(`the cause ${cause} survives the CRDs of 0.3.0 and 0.4.0`, () => {
-    const pruned = { ...CONFLICT, ...fields }
-    const errorSummary = `Service a/b: ${printConflict({ ...pruned, cause })}`
-    assert.doesNotMatch(errorSummary, /gossip/)
-    for (const status of [{ errorSummary }, { errorSummary, conflicts: [pruned] }]) {
-      const [state] = readStates([{ metadata: { name: 'speaker-n1' }, status }])
-      assert.deepEqual(state!.conflicts, [{ ...pruned, cause }])
-    }
-  })
-}
-
-test('the errors of released processes get the codes that readers ask for', () => {
+test('the summary of MetalLB is shown line by line, and that of Ferrule is not read', () => {
   const lines = [
-    'BGPPeer ns/r1 spec.localASN: FRR refused "neighbor 10.0.0.1 local-as 1": % no',
-    'Service shop/web: the API server rejects the write of its address: a policy',
+    'configuration error: parsing peer r1: no',
     'BGPPeer ns/r2 spec.myASN: is required',
-    'configuration error: parsing peer r1: a text of MetalLB',
   ]
-  const { errors } = released(lines.join('\n'))
-  assert.deepEqual(errors.map(printReported), lines)
+  const errorSummary = lines.join('\n')
+  const states = [{ errorSummary }, { errorSummary, errors: [] }].map((status) => {
+    return { metadata: { name: 'speaker-n1' }, status }
+  })
   assert.deepEqual(
-    errors.map(({ code, name }) => `${code} ${name}`),
-    ['refused-by-frr r1', 'status-refused web', ' r2', ' '],
+    readStates(states).map(({ errors }) => errors.map(printReported)),
+    [lines, []],
   )
 })
 
@@ -120,9 +98,6 @@ test('the fields have every address, also beyond the hundred of the sentences', 
     [read!.errors, read!.conflicts, read!.unanswered],
     [[error], [CONFLICT], unanswered],
   )
-  // An old CRD drops the fields.
-  const pruned = released(state.status.errorSummary!)
-  assert.deepEqual([pruned.conflicts, pruned.unanswered], [[CONFLICT], unanswered.slice(0, 100)])
 })
 
 test('one dead interface is one sentence', () => {
@@ -136,7 +111,7 @@ const rankIn = (status: NonNullable<StateReport['status']>): string =>
     reportedAvoidance(readStates([{ metadata: { name: 'speaker-n1' }, status }])).get('n1') ?? [],
   )
 
-// The sentences are those of 0.4.0, whose commands look for them.
+// Commands of 0.5.0 look for these sentences.
 const AVOIDED: [AvoidCause[], string, string][] = [
   [[{ because: 'drainLabel' }], 'drained', 'it has the label ferrule.dev/drain'],
   [[{ because: 'taint', detail: 'a/b' }], 'drained', 'it has a taint that --drain-on names (a/b)'],
@@ -157,13 +132,12 @@ const AVOIDED: [AvoidCause[], string, string][] = [
 ]
 
 for (const [causes, rank, why] of AVOIDED) {
-  test(`a node is ${rank} by the fields alone, and by the released sentence alone: ${why}`, () => {
+  test(`a node is ${rank} once the fields have arrived: ${why}`, () => {
     const facts = { causes, isMixed: false, hasIbgp: false, staying: ['a/web'], whyUnseen: 'x' }
     const { condition, drain } = reportDrain(facts)
     const progress = 'no other node serves a/web; it is unknown whether new connections arrive: x'
     assert.equal(condition.message, `The node is avoided, because ${why}; ${progress}`)
-    assert.deepEqual(drainIn({ conditions: [condition] })?.drain, drain)
-    assert.equal(rankIn({ conditions: [condition] }), rank)
+    assert.equal(rankIn({ conditions: [condition] }), 'usual')
     assert.equal(rankIn({ conditions: [{ ...condition, message: 'Other words' }], drain }), rank)
   })
 }
@@ -174,10 +148,10 @@ test('a cause of a later version counts as a drain, and fields without their con
   assert.equal(rankIn({ drain: { ...drain, causes: ['notReady'] } }), 'usual')
 })
 
-test('a drain that has ended does not show the progress of the write before', () => {
-  const facts = { causes: [], isMixed: false, hasIbgp: false }
+test('a node keeps its rank between the two writes of a step', () => {
+  const facts = { causes: [{ because: 'notReady' }], isMixed: false, hasIbgp: false } as const
   const [moving, ended] = [reportDrain({ ...facts, waitsFor: 'network' }), reportDrain(facts)]
-  assert.deepEqual(drainIn({ conditions: [ended.condition], drain: moving.drain }), ended)
+  assert.equal(rankIn({ conditions: [ended.condition], drain: moving.drain }), 'unhealthy')
 })
 
 test('a node whose name is too long for its ConfigurationState gets its rank', () => {

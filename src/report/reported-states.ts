@@ -1,16 +1,11 @@
 // Pure. Reads the ConfigurationStates of the controller and the speakers. Only these processes know some of the facts: what FRR
 // rejects on a node, which addresses other machines have, and which Services the API server does not let the controller write.
-import {
-  type ConfigurationStateStatus,
-  DRAIN_CONDITION,
-  type ReportedConflict,
-} from '../api/status-kinds.ts'
+import { type ConfigurationStateStatus, DRAIN_CONDITION } from '../api/status-kinds.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
 import type { RunningFlags } from '../program/component-flags.ts'
 import { type KnownCauses, reportedCauses } from '../reconciler/speaker/avoidance.ts'
 import type { DrainReport, SpeakerStateReport } from './node-conditions.ts'
-import { parseDrain, parseErrorSummary } from './released-sentences.ts'
 import type { NodeConflict, NodeUnanswered } from './verdict/address-faults.ts'
 
 export interface StateReport extends SpeakerStateReport {
@@ -32,42 +27,40 @@ export const readStates = (states: readonly StateReport[]): ReportedState[] =>
   states.map(({ metadata: { name: reporter }, status = {} }) => {
     // The name of the object has only the beginning of a long name.
     const node = status.node ?? /^speaker-(.+)/.exec(reporter)?.[1]
-    const hasFields = status.errors ?? status.conflicts ?? status.unanswered
-    const fields = hasFields ? status : parseErrorSummary(status.errorSummary ?? '')
-    const { errors = [], conflicts = [], unanswered = [] } = fields
+    const {
+      errors = errorsOfMetallb(status.errorSummary),
+      conflicts = [],
+      unanswered = [],
+    } = status
     return {
       ...status,
       reporter,
       node,
       errors,
       drain: drainIn(status)?.drain,
-      conflicts: withCauses(conflicts, status.errorSummary).map((conflict) => ({
-        ...conflict,
-        node: node ?? reporter,
-      })),
+      conflicts: conflicts.map((conflict) => ({ ...conflict, node: node ?? reporter })),
       unanswered: unanswered.flatMap(({ addresses, ...cause }) =>
         addresses.map((address) => ({ ...cause, address, node: node ?? reporter })),
       ),
     }
   })
 
-/** The CRD of 0.4.0 keeps a conflict, and drops its cause. */
-function withCauses(conflicts: ReportedConflict[], summary = ''): ReportedConflict[] {
-  if (conflicts.length === 0 || conflicts.some(({ cause }) => cause)) return conflicts
-  const causes = new Map(parseErrorSummary(summary).conflicts.map(({ mac, cause }) => [mac, cause]))
-  return conflicts.map((conflict) => {
-    const cause = causes.get(conflict.mac)
-    return cause ? { ...conflict, cause } : conflict
-  })
-}
+/** MetalLB writes none of Ferrule's fields. Each line of its summary is an error that names no object. */
+const errorsOfMetallb = (summary = ''): Problem[] =>
+  summary
+    .split('\n')
+    .filter(Boolean)
+    .map((message) => ({ kind: '', namespace: '', name: '', path: '', code: '', message }))
 
-/** Undefined while the node is not avoided. */
-export function drainIn(status: StateReport['status']): DrainReport | undefined {
+/**
+ * Undefined while the node is not avoided. The speaker writes the condition in one request, and the fields in the next one.
+ * So `drain` is missing at first, and later may describe the step before the condition.
+ */
+export function drainIn(
+  status: StateReport['status'],
+): (Pick<DrainReport, 'condition'> & Partial<DrainReport>) | undefined {
   const condition = status?.conditions?.find(({ type }) => type === DRAIN_CONDITION)
-  if (!condition) return undefined
-  // The speaker writes the condition in one request, and the fields in the next one.
-  const drain = status?.drain?.reason === condition.reason ? status.drain : parseDrain(condition)
-  return { condition, drain }
+  return condition && { condition, ...(status?.drain && { drain: status.drain }) }
 }
 
 /** For the plans of a command, which cannot see the health gate of a node. */

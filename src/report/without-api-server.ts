@@ -7,7 +7,7 @@ import { printCause, printTime, someNames } from '../program/words.ts'
 
 type OutageReport = ConfigurationStateStatus['withoutApiServer']
 
-/** All speakers know the same. More than one reports, because a speaker may be of an earlier version. */
+/** All speakers know the same. More than one reports, because a speaker may be stuck, or unable to write its status. */
 const REPORTERS = 3
 export const NAMES_MAX = 1_000
 

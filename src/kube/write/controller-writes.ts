@@ -8,7 +8,6 @@ import { type ObjectRef, type Problem, problemAt } from '../../config/problem.ts
 import { together } from '../../tasks/at-once.ts'
 import { apiErrorIn } from '../client/api-error.ts'
 import {
-  API_REJECTS,
   contestedStatus,
   keepsChanging,
   POOL_COUNTERS,
@@ -233,5 +232,7 @@ function statusProblems(ref: ObjectRef, { rejection, rival, field }: WriteProble
   if (field === CONDITIONS) return problem(keepsChanging('another program'))
   if (rival) return isService ? problem(`${rival} ${REPLACES}`) : [contestedStatus(ref, rival)]
   if (!rejection) return []
-  return problem(`${API_REJECTS} ${isService ? 'its address' : 'its status'}: ${rejection}`)
+  return problem(
+    `the API server rejects the write of ${isService ? 'its address' : 'its status'}: ${rejection}`,
+  )
 }

@@ -7,7 +7,6 @@ import { readyNodes } from '../../reconciler/speaker/announce.ts'
 import { nodeRankOf, reportedCauses } from '../../reconciler/speaker/avoidance.ts'
 import type { ClusterFindings, ClusterObjects, ClusterObservation } from '../cluster-status.ts'
 import { deliveryCause } from '../delivery-faults.ts'
-import { printAvoided } from '../drain-condition.ts'
 import { readStates } from '../reported-states.ts'
 import { peerFromState } from '../session-states.ts'
 import { FINDINGS, OBJECT_CAUSES, type ServiceVerdict } from '../verdict/findings.ts'
@@ -51,22 +50,20 @@ export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObse
   const stateOf = new Map(states.map((state) => [state.node, state]))
   const away = new Map<string, string>()
   const silent = new Set<string>()
-  for (const { node, speaker, avoided } of findings.status.nodes) {
+  for (const { node, speaker, avoided, drain } of findings.nodes) {
     const unheard = findings.evidence.unheard?.get(node)
     const cause = isLost(world.nodes.get(node))
       ? (unheard || speaker !== 'ready') && 'its node is not Ready'
       : (unheard && LEFT_GOSSIP) || SPEAKER_CAUSES[speaker]
     const { at, isAlive } = unheard ?? {}
     if (cause && !(cause === LEFT_GOSSIP && isAlive && speaker === 'ready')) silent.add(node)
-    const { drain } = stateOf.get(node) ?? {}
-    const drained = drain && avoided?.startsWith(printAvoided(drain.why)) ? drain : undefined
-    const how = drained ? nodeRankOf(reportedCauses(drained.causes)) : 'excluded'
+    const how = drain ? nodeRankOf(reportedCauses(drain.causes)) : 'excluded'
     if (cause) away.set(node, `the speaker of ${node} is lost`)
     else if (avoided) away.set(node, `${node} is ${how}`)
     if (cause) yield { reason: 'SpeakerLost', node, cause, at, isUsual: !at }
     else yield { reason: 'SpeakerReady', node, isUsual: true }
     const isUnknown = silent.has(node)
-    if (avoided) yield { reason: 'NodeAvoided', node, cause: drained?.why ?? avoided, isUnknown }
+    if (avoided) yield { reason: 'NodeAvoided', node, cause: drain?.why ?? avoided, isUnknown }
     else yield { reason: 'NodeReturned', node, isUsual: true, isUnknown }
     const fault = stateOf.get(node)?.delivery?.find(({ isProven }) => isProven)
     if (fault)

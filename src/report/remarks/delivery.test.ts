@@ -34,7 +34,7 @@ test('nodes with the same proven fault share a warning, for the Services of its 
   ])
 })
 
-test('a node without a proxy gets a note only beside one that has it, and not with an earlier speaker', () => {
+test('a node without a proxy gets a note only beside one that has it, and not with a speaker of MetalLB', () => {
   assert.deepEqual(remarksOn(WITH_PROXY, {}, WITHOUT), ['note n3  a/other'])
   assert.deepEqual(remarksOn(WITHOUT, WITHOUT), [])
 })

@@ -28,7 +28,7 @@ export function remarksOnDelivery(reports: DeliveryReports): Problem[] {
     const nodes = alike.map((some) => some.node)
     return forNodes(deliveryWarning(node, fault), nodes, { ...reports, fault })
   })
-  // After a boot, a speaker cannot know that its node should have a proxy. Only speakers that report their version look for one.
+  // After a boot, a speaker cannot know that its node should have a proxy. The speakers of MetalLB report neither a version nor a proxy.
   const lacking = states.flatMap(({ node, version, hasProxy }) =>
     node && version && !hasProxy ? node : [],
   )

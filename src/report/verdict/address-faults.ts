@@ -78,7 +78,7 @@ const CONFLICTS_MAX = 1_000
 /** The other machine does not answer, so the Service works. */
 export const isOnlyWaiting = ({ cause }: NodeConflict): boolean => cause === 'waitingCluster'
 
-/** For the ConfigurationState of the speaker. Released commands take every entry of `conflicts` for a machine that answers. */
+/** For the ConfigurationState of the speaker. Readers take every entry of `conflicts` for a machine that answers. */
 export function faultFields(
   all: readonly NodeConflict[],
   unanswered: readonly NodeUnanswered[],
@@ -105,8 +105,6 @@ const byCause = (unanswered: readonly NodeUnanswered[]): NodeUnanswered[][] => [
   ...Map.groupBy(unanswered, ({ node, reason, detail }) => `${node} ${reason} ${detail}`).values(),
 ]
 
-// Released commands and controllers parse the next two sentences, so their words stay.
-
 export const printUnanswered = ({ node, address, detail }: NodeUnanswered): string =>
   `node "${node}" is elected, but cannot answer for "${address}": ${detail}`
 
@@ -118,9 +116,7 @@ export function printConflict(conflict: NodeConflict): string {
 
 export function printConflictFact(conflict: NodeConflict): string {
   const { address, interface: link, node, isSilent, answersOn } = conflict
-  // The released parsers do not know the words "another cluster".
-  const rival = printRival({ ...conflict, cause: undefined })
-  const fact = `${rival} (${printMachine(conflict)}) answers for "${address}" on interface "${link}" of node "${node}" with protocol "layer2"`
+  const fact = `${printRival(conflict)} (${printMachine(conflict)}) answers for "${address}" on interface "${link}" of node "${node}" with protocol "layer2"`
   const rest = answersOn ? `; it still answers on "${answersOn.join(', ')}"` : ''
   return isSilent ? `${fact}, so this node does not${rest}` : fact
 }
@@ -148,8 +144,8 @@ function adviceOn({ cause, isSpeaker, otherNode }: ReportedConflict): string | u
 
 const GOSSIP_BLOCKED = `the gossip between the two nodes is blocked, so ${REPAIR_GOSSIP}`
 
-export const CONFLICT_ADVICE: ReadonlyMap<ConflictCause, string> = new Map([
-  ['otherCluster', `it belongs to another cluster, so ${SEPARATE_POOLS}`],
+const CONFLICT_ADVICE: ReadonlyMap<ConflictCause, string> = new Map([
+  ['otherCluster', SEPARATE_POOLS],
   [
     'deafSpeaker',
     'that node sends but does not receive, so check its interface and its switch port; meanwhile this node announces the address again after each of its frames',

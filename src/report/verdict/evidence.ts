@@ -205,7 +205,7 @@ function speakerWith(
   return state?.errors.some(({ code }) => code === STOPS_ROLLOUT) ? 'ready' : 'doubtful'
 }
 
-/** Released speakers name neither the families of a session nor every BGPPeer, so the peers at its place stand in. */
+/** frr-k8s names neither the families of a session nor its BGPPeer, so the peers at its place stand in. */
 function namedSessions(
   status: BgpSessionStateStatus,
   peersAt: ReadonlyMap<string, readonly Peer[]>,

@@ -275,7 +275,7 @@ export class ReportLoop {
       reporter,
       [
         ...problems,
-        // With an old CRD, only this sentence arrives.
+        // For people who read the condition. Commands read the field.
         ...lostApiServerWarnings(facts.withoutApiServer?.nodes),
         ...(world.apiWarnings ?? []),
         ...holdTimeWarnings(plan.frr, namespace),
