@@ -8,12 +8,11 @@ import { OWN_KINDS } from './objects.ts'
 import { refOf } from './parse.ts'
 import { type Problem, refKey } from './problem.ts'
 import { textForFrr } from './raw-text/commands.ts'
-import { routingLines } from './raw-text/sections.ts'
 import { fieldOfText, splitLines } from './raw-text/texts.ts'
 
 export interface Succession {
-  /** The speaker that stored the objects. `same`: in version, settings and FRR. `early`: 0.2.0 or 0.3.0, which do not name themselves. */
-  readonly predecessor: 'same' | 'other' | 'early'
+  /** The speaker that stored the objects differs from this one in version, settings or FRR. */
+  readonly isRollout: boolean
   /** The stored objects, as far as this version accepts them. */
   readonly acceptedBefore: () => Accepted
   /** The versions that this speaker accepts. */
@@ -32,28 +31,24 @@ export interface LostObject {
 
 /** An object that is deleted or corrected has no problem, and is not lost. */
 export function lostObjects(all: readonly RawObject[], succession: Succession): LostObject[] {
-  const { predecessor, accepted, served, problems } = succession
+  const { isRollout, accepted, served, problems } = succession
   const byObject = Map.groupBy(problems, refKey)
   const lost = all.flatMap((stored): LostObject[] => {
     const ref = refOf(stored)
-    const field = lostField(stored, served, predecessor)
+    const field = lostField(stored, served)
     if (field === undefined) return []
     const problem = byObject.get(refKey(ref))?.find(({ path }) => path.startsWith(field))
     if (!problem && sameValue(draftIn(accepted, ref), draftIn(served, ref))) return []
     return [{ stored, problem }]
   })
-  if (predecessor !== 'same' || lost.length === 0) return lost
+  if (isRollout || lost.length === 0) return lost
   // If this version accepts the stored object, an edit or the node has caused the loss, and no rollout spreads it.
   const before = succession.acceptedBefore()
-  return lost.filter(({ stored }) => lostField(stored, before, predecessor) !== undefined)
+  return lost.filter(({ stored }) => lostField(stored, before) !== undefined)
 }
 
 /** Empty for the whole object. Undefined when a version of the object is in force, with the stored raw text. */
-function lostField(
-  stored: RawObject,
-  now: Accepted,
-  predecessor: Succession['predecessor'],
-): string | undefined {
+function lostField(stored: RawObject, now: Accepted): string | undefined {
   const ref = refOf(stored)
   if (OWN_KINDS.some((kind) => kind === ref.kind) && !draftIn(now, ref)) return ''
   const { data, spec } = stored as {
@@ -62,11 +57,7 @@ function lostField(
   }
   const text = ref.kind === 'ConfigMap' ? data?.extras : spec?.raw?.rawConfig
   if (typeof text !== 'string' || text === '') return undefined
-  // Release 0.2.0 gave FRR only the lines for BGP and BFD, and 0.3.0 stored no text that needs to lose another line.
-  const linesOf = (some: string) => {
-    const lines = predecessor === 'early' ? routingLines(some) : splitLines(some)
-    return new Set(lines.map(({ words }) => words.join(' ')))
-  }
+  const linesOf = (some: string) => new Set(splitLines(some).map(({ words }) => words.join(' ')))
   const isKept = linesOf(textForFrr(text)).isSubsetOf(linesOf(textIn(now, ref) ?? ''))
   return isKept ? undefined : fieldOfText(ref)
 }

@@ -38,6 +38,22 @@ const STORED = `{"format":1,"objects":[
 ]}
 `
 
+const SERVED = `{"settings":{"podRevision":"7d9c","lbClass":"","ignoreExcludeLb":false,"layer2Only":false,"ignoreFrrConfigurations":false,"frrk8sNamespace":""},"frrVersion":"10.7.0","sessions":["default 10.0.0.1"],"rejected":[],"interfaces":{"eth0":["10.0.0.0/24"]}}`
+
+/** The fields that releases have added to format 1. Never change these texts either. */
+for (const [release, fields, sessions] of [
+  ['0.2.0', '', undefined],
+  ['0.3.0', '"namespaceUid":"n",', undefined],
+  ['0.4.0', '"version":"0.4.0","namespaceUid":"n",', undefined],
+  ['0.5.0', `"version":"0.5.0","namespaceUid":"n","served":${SERVED},`, ['default 10.0.0.1']],
+] as const) {
+  test(`the file of release ${release} opens`, async () => {
+    using folder = temporaryFolder({ [FILE]: STORED.replace('"objects"', `${fields}"objects"`) })
+    await using file = await open(folder.dir).opened
+    assert.deepEqual([file.objects?.length, file.served?.sessions], [6, sessions])
+  })
+}
+
 test('a speaker serves what the last one stored when the objects have mistakes by now', async () => {
   using folder = temporaryFolder({ [FILE]: STORED })
   await using file = await open(folder.dir).opened
@@ -123,7 +139,7 @@ test('the file has the passwords of this node only, also after its labels have c
   }
 })
 
-test('release 0.2.0 can read the file after a rollback', async () => {
+test('the previous release can read the file after a rollback', async () => {
   using folder = temporaryFolder()
   {
     await using file = await open(folder.dir).opened

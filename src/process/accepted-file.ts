@@ -9,7 +9,6 @@ import * as z from 'zod'
 import type { Labels } from '../api/fields/selector.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { sameValue } from '../config/incremental/same.ts'
-import type { Succession } from '../config/lost-objects.ts'
 import { isReadKind, refOf } from '../config/parse.ts'
 import { printRef } from '../config/problem.ts'
 import type { Accepted, ConfigObjects } from '../config/resolve.ts'
@@ -67,7 +66,8 @@ export class AcceptedFile implements AsyncDisposable {
   readonly objects: readonly RawObject[] | undefined
   /** The path of a file that exists and cannot be read. An object that was in force may then be unknown. */
   readonly unreadable: string | undefined
-  readonly predecessor: Succession['predecessor']
+  /** This version of Ferrule has written the file. */
+  readonly isOfThisVersion: boolean
   /** Of the last process. */
   readonly served: ServedRecord | undefined
   /** Of this process. */
@@ -96,7 +96,7 @@ export class AcceptedFile implements AsyncDisposable {
     if (text !== undefined && !stored) options.log.warn({ op: 'config', path }, UNKNOWN)
     this.objects = stored?.objects
     this.unreadable = !stored && existsSync(path) ? path : undefined
-    this.predecessor = predecessorOf(stored)
+    this.isOfThisVersion = stored?.version === version()
     this.served = stored?.served
     this.settings = RolloutSettings.parse(options)
     this.rolloutId = hash('sha256', JSON.stringify([version(), this.settings])).slice(0, 8)
@@ -167,11 +167,6 @@ function parse(text: string): Stored | undefined {
   } catch {
     return undefined
   }
-}
-
-function predecessorOf(stored: Stored | undefined): Succession['predecessor'] {
-  if (stored?.version === undefined) return 'early'
-  return stored.version === version() ? 'same' : 'other'
 }
 
 const UNKNOWN_KINDS =

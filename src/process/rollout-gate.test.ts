@@ -93,7 +93,6 @@ for (const [title, writer, stored, now, expected] of [
   ['an invalid object that was never served', '9.0.0', [], [LATER_VALUE], /^ready/],
   ['a new conflict', '9.0.0', [peer(), TWIN], [peer(), TWIN], /^BGPPeer \S+twin /],
   ['a conflict in the same version', version(), [peer(), TWIN], [peer(), TWIN], /^ready/],
-  ['a line that 0.2.0 never ran', undefined, [extras(CUTS)], [extras(CUTS)], /^ready/],
   [
     'a line that a later version ran',
     '9.0.0',

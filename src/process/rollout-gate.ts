@@ -4,7 +4,7 @@ import { ALLOW_ROLLOUT_LABEL } from '../api/annotations.ts'
 import type { RawObject } from '../api/kinds.ts'
 import type { Accepted } from '../config/acceptance.ts'
 import { sameValue } from '../config/incremental/same.ts'
-import { lostObjects, type Succession } from '../config/lost-objects.ts'
+import { lostObjects } from '../config/lost-objects.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { refOf } from '../config/parse.ts'
 import { type Problem, printProblem, problemAt, refKey, STOPS_ROLLOUT } from '../config/problem.ts'
@@ -92,10 +92,10 @@ export class RolloutGate {
       this.#isPassed = true
       return
     }
-    const predecessor = this.#predecessor(service)
-    const causes = this.#followObjects(state, predecessor)
+    const isRollout = this.#isRollout(service)
+    const causes = this.#followObjects(state, isRollout)
     // A world has no `acceptedBefore` when the file is of another cluster.
-    if (former && world.acceptedBefore && predecessor !== 'same') {
+    if (former && world.acceptedBefore && isRollout) {
       const comparison = { world, former, settings, service }
       this.#missing = missingSoFar(comparison)
       causes.push(...lostBySettings(comparison, objects))
@@ -126,24 +126,25 @@ export class RolloutGate {
     }
   }
 
-  /** `same`: only a container or a node has restarted, and no rollout spreads a loss. */
-  #predecessor({ frrVersion }: NodeService): Succession['predecessor'] {
-    const { predecessor, served, settings } = this.#file
-    if (predecessor !== 'same' || !served) return predecessor
+  /** False if only a container or a node has restarted, so that no rollout spreads a loss. */
+  #isRollout({ frrVersion }: NodeService): boolean {
+    const { isOfThisVersion, served, settings } = this.#file
+    if (!isOfThisVersion) return true
+    if (!served) return false
     // The revision of a Pod covers its images.
     const hasOtherFrr =
       settings.podRevision === '' && (served.frrVersion ?? frrVersion) !== frrVersion
-    return hasOtherFrr || !sameValue(served.settings, settings) ? 'other' : 'same'
+    return hasOtherFrr || !sameValue(served.settings, settings)
   }
 
-  #followObjects(state: ServedNow, predecessor: Succession['predecessor']): Problem[] {
+  #followObjects(state: ServedNow, isRollout: boolean): Problem[] {
     const { world, served, deleted } = state
     const problems = state.problems.filter(({ code }) => code !== STOPS_ROLLOUT)
     if (this.#file.unreadable) return problems.filter(isLeftOut).slice(0, 1)
     const { accepted, acceptedBefore } = world
     const existing = this.#awaited.filter((stored) => !deleted.has(refKey(refOf(stored))))
     const lost = acceptedBefore
-      ? lostObjects(existing, { predecessor, acceptedBefore, accepted, served, problems })
+      ? lostObjects(existing, { isRollout, acceptedBefore, accepted, served, problems })
       : []
     this.#awaited = lost.map(({ stored }) => stored)
     return lost.flatMap(({ problem }) => problem ?? [])

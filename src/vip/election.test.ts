@@ -205,22 +205,3 @@ test('a holder that stops waits only for a member that could follow it, and not 
     assert.equal(members[0]!.last!.awaitsSuccessor, false)
   }
 })
-
-test('beside a member of 0.4.0, a missing family changes no rank', () => {
-  const { self } = ring().members[0]!.last!
-  const own = {
-    ...self,
-    lacks: [6] as const,
-    isHolder: false,
-    isLinkDown: false,
-    isStopping: false,
-  }
-  const reasonBeside = (words: string) => {
-    const other = parseVipMember({ name: NAMES[1]!, meta: `vip=192.0.2.10,2001:db8::10 ${words}` })
-    return new VipElection().decide(own, [other], 0).because
-  }
-  assert.deepEqual(['healthy', 'server=ready healthy'].map(reasonBeside), [
-    'elected',
-    'otherElected',
-  ])
-})

@@ -37,8 +37,6 @@ export interface VipMember {
   readonly server: ApiLevel
   /** It cannot serve its addresses of these IP families. */
   readonly lacks: readonly Family[]
-  /** It runs 0.4.0, which knows only `ready` and `dead`, and no families. */
-  readonly isOutdated?: boolean
   readonly isHolder: boolean
   /** Counts the holders, so that a former one takes nothing back when it returns. 0 for other members. */
   readonly term: number
@@ -95,7 +93,7 @@ export class VipElection {
     this.#noteHolders(facts, others, now)
     const [best] = others.filter(({ isHolder }) => isHolder).sort(byRank)
     const follows = best && !facts.isHolder ? `${best.name}/${best.term}` : ''
-    const lacks = this.#lacksOf(facts, others, now)
+    const lacks = this.#lacksOf(facts, now)
     const self = { ...facts, lacks, term: this.#term, isConfirmed: this.#isConfirmed, follows }
     const isBehind = others.some((other) => handicapOf(other) < handicapOf(self))
     this.#behindSince = isBehind ? (this.#behindSince ?? now) : undefined
@@ -118,11 +116,10 @@ export class VipElection {
     return { because, self, hasNewFollower, awaitsSuccessor, claim }
   }
 
-  #lacksOf(facts: OwnVipFacts, others: readonly VipMember[], now: number): readonly Family[] {
+  #lacksOf(facts: OwnVipFacts, now: number): readonly Family[] {
     if (facts.isLinkDown) this.#linkReadyAt = now + LINK_RETURN_MS
     if (facts.isStopping || now < this.#linkReadyAt) return facts.addresses.map((at) => at.family)
-    // Members that rank each other differently would each wait for the other.
-    return hasLink(facts) && others.some(({ isOutdated }) => isOutdated) ? [] : facts.lacks
+    return facts.lacks
   }
 
   #reasonOf(self: VipMember, others: readonly VipMember[], now: number): VipReason {
@@ -177,12 +174,11 @@ function rankOf(member: VipMember): Uint8Array {
 
 const byRank = (a: VipMember, b: VipMember): number => Buffer.compare(rankOf(a), rankOf(b))
 
-/** Such as `vip=192.0.2.10 mac=02:00:00:00:00:01 server=ready healthy holder=3 confirmed`. */
+/** Such as `vip=192.0.2.10 mac=02:00:00:00:00:01 server=ready holder=3 confirmed`. */
 export function printVipMetadata(member: VipMember): string {
   const words = [`vip=${member.addresses.map(({ text }) => text).join()}`, `mac=${member.mac}`]
   words.push(`server=${member.server}`)
   if (member.lacks.length > 0) words.push(`lacks=${member.lacks.join()}`)
-  if (isHealthyMember(member)) words.push('healthy')
   if (member.isHolder) words.push(`holder=${member.term}`)
   if (member.isHolder && member.isConfirmed) words.push('confirmed')
   if (member.follows) words.push(`follows=${member.follows}`)
@@ -192,14 +188,12 @@ export function printVipMetadata(member: VipMember): string {
 /** Ignores unknown words, so that a later version may add some. */
 export function parseVipMember({ name, meta }: Pick<MemberRow, 'name' | 'meta'>): VipMember {
   const words = new Map(meta.split(' ').map((word) => word.split('=', 2) as [string, string]))
-  const server = API_LEVELS.find((level) => level === words.get('server'))
   return {
     name,
     addresses: (words.get('vip') ?? '').split(',').flatMap((text) => parseAddress(text) ?? []),
     mac: words.get('mac') ?? '',
-    server: server ?? (words.has('healthy') ? 'ready' : 'dead'),
+    server: API_LEVELS.find((level) => level === words.get('server')) ?? 'dead',
     lacks: ([4, 6] as const).filter((family) => words.get('lacks')?.includes(`${family}`)),
-    isOutdated: !server,
     isHolder: words.has('holder'),
     term: Number(words.get('holder')) & TERM_MAX,
     isConfirmed: words.has('confirmed'),

@@ -6,7 +6,7 @@ import { openVipMetrics, type VipFigures } from '../metrics/record-vip.ts'
 import type { Address } from '../net/address.ts'
 import type { Log } from '../program/log.ts'
 import { textTable } from '../program/table.ts'
-import { isHealthyMember, VIP_REASONS, type VipDecision, type VipMember } from './election.ts'
+import { isHealthyMember, VIP_REASONS, type VipDecision } from './election.ts'
 import type { VipFlags } from './flags.ts'
 import type { VipGossip, VipRing } from './gossip.ts'
 import type { ApiCheck, ApiHealth } from './health.ts'
@@ -113,8 +113,8 @@ export class VipReport {
       holders: all.filter(({ isHolder }) => isHolder).map(({ name }) => name),
       lastCheck: health.checks[0],
       members: all.map((member) => {
-        const { name, mac, lacks } = member
-        return { name, mac, isHealthy: isHealthyMember(member), server: serverOf(member), lacks }
+        const { name, mac, server, lacks } = member
+        return { name, mac, isHealthy: isHealthyMember(member), server, lacks }
       }),
     }
   }
@@ -125,7 +125,7 @@ export class VipReport {
     const rows = [self, ...others].map((member) => [
       member === self ? `${member.name} (this node)` : member.name,
       member.isHolder ? 'holder' : 'standby',
-      serverOf(member),
+      member.server,
       member.lacks.map((family) => `IPv${family}`).join(', '),
     ])
     rows.push(...lost.map(({ name }) => [name, 'lost', 'unknown', '']))
@@ -155,9 +155,6 @@ export class VipReport {
     }
   }
 }
-
-const serverOf = ({ server, isOutdated }: VipMember): string =>
-  isOutdated && server !== 'ready' ? 'unhealthy' : server
 
 function countStandbys({ self, others }: VipState, { text, family }: Address): number {
   return [self, ...others]

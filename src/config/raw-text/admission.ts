@@ -18,7 +18,7 @@ interface Admitted {
 
 /**
  * A text that breaks a rule gives way to its last accepted version. Without one, it runs without the rejected lines if it can,
- * because earlier releases ran such texts. The rest of a FRRConfiguration counts. Returns the text of `bgpextras`.
+ * so that one line costs no filter. The rest of a FRRConfiguration counts. Returns the text of `bgpextras`.
  */
 export function admitTexts(round: Admitted, extras: string, previous?: Accepted): string {
   return replaceTexts(round, extras, (written, name, leak) => {

@@ -1,5 +1,5 @@
-// Pure. Changes a raw text so that FRR may take it although it rejects one line. Release 0.2.0 ran such texts: it sorted the
-// lines of a router, and gave FRR no line beside those of BGP and BFD.
+// Pure. Changes a raw text so that FRR may take it although it rejects one line. The order of its lines, or a
+// line that decides about no route, must not cost a user the whole text.
 import { expendableLines, type SectionLine, sectionLines, withoutSettings } from './sections.ts'
 import { type LineWords, mayBeginWith } from './texts.ts'
 

@@ -71,9 +71,6 @@ function decidesRoutes({ kind, words }: SectionLine): boolean {
   return kind === 'router' || kind === 'route-map' || (kind === 'bfd' && opensNested(words))
 }
 
-/** The lines that say which routes the peers get. */
-export const routingLines = (text: string): TextLine[] => sectionLines(text).filter(decidesRoutes)
-
 /** The numbers of this line and of those that belong to it. Undefined if the rest of the text must not run without them. */
 export function expendableLines(lines: readonly SectionLine[], line: number): number[] | undefined {
   const found = lines.find((some) => some.line === line)
