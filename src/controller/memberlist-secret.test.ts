@@ -159,17 +159,6 @@ suite('the Secret for gossip', SIDE_BY_SIDE, () => {
     await eventually(() => assert.deepEqual(reported, []))
   })
 
-  test('creates the Secret with the permissions of older manifests, which allow only a POST', async () => {
-    await using fake = await start({ deployment: '' })
-    fake.server.intercept = ({ method }, response) => {
-      if (method !== 'PATCH') return false
-      reject(response, 403, 'Forbidden', 'no')
-      return true
-    }
-    await using _secret = fake.open()
-    await eventually(() => assert.deepEqual(fake.reports, ['a new key']))
-  })
-
   test('creates nothing while the Deployment is being deleted', async () => {
     await using fake = await start()
     await using secret = fake.open()

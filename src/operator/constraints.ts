@@ -5,7 +5,6 @@ import assert from 'node:assert/strict'
 import type { V1DaemonSet } from '@kubernetes/client-node'
 import { isStatus } from '../kube/client/api-error.ts'
 import { applyObject, deleteObject, type Writing } from '../kube/write/write.ts'
-import type { Log } from '../program/log.ts'
 import type { InstalledObject, KubeObject } from './kube-object.ts'
 import { FIELD_MANAGER } from './takeover.ts'
 
@@ -47,15 +46,12 @@ export function buildConstraints(speakers: KubeObject): KubeObject {
 /** The permission for this can admit any Pod, but that for the DaemonSet already runs any program on every node. */
 export class SpeakerConstraints {
   readonly #writing: Writing
-  readonly #log: Log
   /** Undefined until the API server has answered. */
   #hasApi: boolean | undefined
   #applied: { readonly object: InstalledObject; readonly occasion: string } | undefined
-  #hasWarned = false
 
-  constructor({ writing, log }: { readonly writing: Writing; readonly log: Log }) {
+  constructor(writing: Writing) {
     this.#writing = writing
-    this.#log = log
   }
 
   /**
@@ -70,11 +66,7 @@ export class SpeakerConstraints {
       await applyObject(this.#writing, { resource: RESOURCE, object, manager: FIELD_MANAGER })
       this.#applied = { object, occasion }
     } catch (error) {
-      const message = `cannot apply ${object.kind} ${object.metadata.name}`
-      if (!isStatus(error, 403)) throw new Error(message, { cause: error })
-      // Manifests before 0.3.0 lack the permission. Their users have admitted the speakers themselves.
-      if (!this.#hasWarned) this.#log.warn({ op: 'apply', error }, message)
-      this.#hasWarned = true
+      throw new Error(`cannot apply ${object.kind} ${object.metadata.name}`, { cause: error })
     }
   }
 

@@ -1,7 +1,6 @@
 // Makes the cluster match a plan of `plan.ts`: takes objects over, applies and removes them, and reports
 // each step. A failure with one object does not stop the others.
 
-import { isStatus } from '../kube/client/api-error.ts'
 import type { RawCopies } from '../kube/watch/raw-copies.ts'
 import { Corrections } from '../kube/write/corrections.ts'
 import type { ObjectEvent } from '../kube/write/event-book.ts'
@@ -130,15 +129,9 @@ export class Installer {
 
   async #removeCaller(service: InstalledObject): Promise<void> {
     const { writing, log } = this.#options
-    const line = { op: 'remove', object: installKey(service) }
-    try {
-      const webhook = await removeCaller(writing, service)
-      if (webhook) log.info({ ...line, webhook }, 'removed the webhook that calls this Service')
-    } catch (error) {
-      if (!isStatus(error, 403)) throw error
-      // Manifests up to 0.3.0 lack the permission.
-      log.warn({ ...line, error }, 'delete the webhook that calls this Service yourself')
-    }
+    const webhook = await removeCaller(writing, service)
+    const line = { op: 'remove', object: installKey(service), webhook }
+    if (webhook) log.info(line, 'removed the webhook that calls this Service')
   }
 
   #recordAll(

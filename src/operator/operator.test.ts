@@ -354,20 +354,18 @@ for (const [speakerStateVolume, hostPath] of [
   })
 }
 
-test('an operator without the permission for constraints installs everything else', async () => {
-  const cluster = onOpenShift()
-  cluster.reject = ({ path }) => (path.endsWith(CONSTRAINTS) ? answerWith(403) : undefined)
-  await cluster.pass()
-  assert.equal(cluster.conditions().Progressing?.status, 'True')
-})
-
-test('the status names constraints that the API server rejects, and the other objects are applied', async () => {
-  const cluster = onOpenShift()
-  cluster.reject = ({ path }) => (path.endsWith(CONSTRAINTS) ? answerWith(422) : undefined)
-  await failing(cluster, /cannot apply SecurityContextConstraints ferrule-speaker/)
-  assert.equal(cluster.conditions().Degraded?.reason, 'NotApplied')
-  assert.ok(cluster.objects.has('DaemonSet/speaker'))
-})
+for (const status of [403, 422]) {
+  test(`the status names constraints that the API server rejects with ${status}, and the other objects are applied`, async (t) => {
+    let now = 0
+    t.mock.method(performance, 'now', () => now)
+    const cluster = onOpenShift()
+    cluster.reject = ({ path }) => (path.endsWith(CONSTRAINTS) ? answerWith(status) : undefined)
+    for (now of [0, 10_000])
+      await failing(cluster, /cannot apply SecurityContextConstraints ferrule-speaker/)
+    assert.equal(cluster.conditions().Degraded?.reason, 'NotApplied')
+    assert.ok(cluster.objects.has('DaemonSet/speaker'))
+  })
+}
 
 function putFormerSpeakers(cluster: Cluster, speaker: object, secretName = 'memberlist'): void {
   const volumes = [{ name: 'memberlist', secret: { secretName } }]
@@ -415,18 +413,23 @@ test('no workload changes while the memberlist key cannot be copied', async () =
   )
 })
 
-for (const [what, error] of [
-  ['calls another Service', undefined],
-  ['may not be read', answerWith(403)],
-] as const) {
-  test(`the Service of MetalLB's operator goes, and a webhook stays that ${what}`, async () => {
-    const cluster = new Cluster()
-    const metadata = { name: 'metallb-operator-webhook-service', namespace: OWN }
-    cluster.objects.set('Service/former', { apiVersion: 'v1', kind: 'Service', metadata })
-    cluster.reject = ({ path }) => (path.endsWith('configuration') ? error : undefined)
-    assert.deepEqual(await cluster.pass(), [
-      'GET validatingwebhookconfigurations/metallb-operator-webhook-configuration',
-      'DELETE services/metallb-operator-webhook-service',
-    ])
-  })
+function besideFormerService(): Cluster {
+  const cluster = new Cluster()
+  const metadata = { name: 'metallb-operator-webhook-service', namespace: OWN }
+  cluster.objects.set('Service/former', { apiVersion: 'v1', kind: 'Service', metadata })
+  return cluster
 }
+
+test("the Service of MetalLB's operator goes, and a webhook stays that calls another Service", async () => {
+  assert.deepEqual(await besideFormerService().pass(), [
+    'GET validatingwebhookconfigurations/metallb-operator-webhook-configuration',
+    'DELETE services/metallb-operator-webhook-service',
+  ])
+})
+
+test("the Service of MetalLB's operator stays while its webhook may not be read", async () => {
+  const cluster = besideFormerService()
+  cluster.reject = ({ path }) => (path.endsWith('configuration') ? answerWith(403) : undefined)
+  await assert.rejects(cluster.pass(), /cannot remove the webhook of Service/)
+  assert.ok(cluster.asked.every(({ method }) => method !== 'DELETE'))
+})

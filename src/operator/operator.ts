@@ -82,7 +82,7 @@ export class Operator {
   constructor(options: OperatorOptions) {
     this.#options = options
     this.#installer = new Installer(options)
-    this.#constraints = new SpeakerConstraints(options)
+    this.#constraints = new SpeakerConstraints(options.writing)
     const { writing, given } = options
     this.#conversion = given.olm ? new Conversion(writing, given.namespace) : undefined
   }

@@ -123,7 +123,7 @@ export const speakerSettings = {
     about:
       'Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as its Pod exists (emptyDir). The rollout gate needs hostPath. Empty: hostPath in a new installation, while an upgrade keeps the present volume.',
     initial: '',
-    // Without the flag the speaker uses the folder of frr.conf, which is an emptyDir. The image of 0.1.0 lacks the flag.
+    // Without the flag the speaker uses the folder of frr.conf, which is an emptyDir.
     edits: [
       within(speaker, 'args', itemNamed('--state-dir=')),
       within(speaker, 'volumeMounts', itemNamed('state')),

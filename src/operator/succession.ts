@@ -1,5 +1,5 @@
 // The writes of a move from MetalLB's operator that concern objects which the operator does not watch. A watch would need
-// its permission at every start, and the manifests of earlier releases lack these permissions.
+// its permission at every start, although only a move needs these objects.
 import type { V1Secret, V1ValidatingWebhookConfiguration } from '@kubernetes/client-node'
 import { isStatus } from '../kube/client/api-error.ts'
 import { pathOf, RESOURCES } from '../kube/client/resources.ts'

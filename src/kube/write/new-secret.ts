@@ -1,6 +1,5 @@
 // Pure. Creates a Secret of a known name. RBAC cannot restrict a POST to a name, and an account that may create any
 // Secret can get the token of every other account in its namespace. It can restrict server-side apply.
-import { isStatus } from '../client/api-error.ts'
 import type { ApiRequest } from '../client/client.ts'
 import { pathOf, RESOURCES } from '../client/resources.ts'
 
@@ -24,17 +23,11 @@ export async function createSecret(
   const labels = { app: 'metallb', 'app.kubernetes.io/name': 'metallb' }
   const metadata = { ...place, labels }
   const body = { apiVersion: 'v1', kind: 'Secret', metadata, type: 'Opaque', data }
-  try {
-    await send({
-      method: 'PATCH',
-      patch: 'apply',
-      path: pathOf(RESOURCES.Secret, { namespace, name }),
-      query: { fieldManager: 'metallb-controller' },
-      body: { ...body, metadata: { ...metadata, resourceVersion: NO_VERSION } },
-    })
-  } catch (error) {
-    // Older manifests allow only the POST.
-    if (!isStatus(error, 403)) throw error
-    await send({ method: 'POST', path: pathOf(RESOURCES.Secret, { namespace }), body })
-  }
+  await send({
+    method: 'PATCH',
+    patch: 'apply',
+    path: pathOf(RESOURCES.Secret, { namespace, name }),
+    query: { fieldManager: 'metallb-controller' },
+    body: { ...body, metadata: { ...metadata, resourceVersion: NO_VERSION } },
+  })
 }
