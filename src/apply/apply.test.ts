@@ -90,7 +90,7 @@ test('nothing changes while the API server rejects one object, or the Services a
   }
 })
 
-test('the permissions of version 0.4.0 are enough', async () => {
+test('an account that may not read Secrets, endpoints and reports gets warnings', async () => {
   await using cluster = await fakeCluster()
   cluster.server.intercept = ({ path }, response) => {
     if (!/(?:secrets|endpointslices|pods|states)$/.test(path)) return false

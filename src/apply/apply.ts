@@ -102,7 +102,7 @@ export function printRejection(
 }
 
 const NEEDED = ['Service', 'Node', 'Namespace', 'AddressPool', 'FRRConfiguration'] as const
-/** An account that was made for version 0.4.0 may not read these. */
+/** They only refine the check, so an account that may not read them gets a warning. */
 const HELPFUL: readonly ServedKind[] = ['Secret', 'EndpointSlice']
 
 export async function readForApply(place: ApplyPlace): Promise<ClusterReading> {

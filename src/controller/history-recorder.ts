@@ -1,5 +1,5 @@
 // Records the history while this controller leads, and warns a Service that has lost its last route or answer. Without the
-// permission for its ConfigMap it starts no watch, so an installation with older manifests runs as before.
+// permission for its ConfigMap it starts no watch, and the controller works without a history.
 import { setTimeout as delay } from 'node:timers/promises'
 import { HISTORY_CONFIG_MAP } from '../api/history.ts'
 import { listChange } from '../config/incremental/sorted-lists.ts'

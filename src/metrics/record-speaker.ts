@@ -30,7 +30,7 @@ export class SpeakerMetrics {
         this.#plan ? samples(this.#plan, new OwnNodeView(this.#plan, this.sessions())) : [],
       )
     series.single(SPEAKER_METRICS.rejected, () => Number(this.#frr.isRejected))
-    // MetalLB has the series of a route also while no session is up, and 0.3.0 has promised the same.
+    // MetalLB has the series of a route also while no session is up.
     each(SPEAKER_METRICS.announced, (plan, view) =>
       addressSamples(plan, view, ({ protocol, because }) => (protocol === 'bgp' || !because) && {}),
     )

@@ -1,5 +1,5 @@
 // Pure. The Job that runs `ferrule apply` for the objects in the values. The controller applies them too, so no Service waits for
-// the Job. As a hook, it reports a rejection to Helm, Flux and Argo CD. It is the only writer with `rbac.create=false` or an image of 0.4.0.
+// the Job. As a hook, it reports a rejection to Helm, Flux and Argo CD. It is the only writer with `rbac.create=false`.
 import { APPLIED_RESOURCES } from './chart-objects.ts'
 
 const OWN_NAMESPACE = '{{ .Release.Namespace | quote }}'

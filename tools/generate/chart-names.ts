@@ -71,7 +71,7 @@ export const DERIVED_SETTINGS: readonly InstallSetting[] = [
     })),
   ]),
   derived('parentMark', {}, [mergeAt(within(WORKLOAD.controller, 'metadata', 'annotations'))]),
-  // Not a flag, because an older image would not start with it.
+  // Not a flag, because only the chart sets it.
   derived('objectsSecret', '', [
     insertAt(within(CONTAINER.controller, 'env'), (value) => ({
       name: 'FERRULE_OBJECTS_SECRET',

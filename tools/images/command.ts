@@ -112,7 +112,7 @@ This Service answers as soon as a pool is announced:
 `)
 }
 
-/** A failure is only a warning: a registry may accept no other repositories than the two that 0.2.0 pushed to. */
+/** A failure is only a warning: a registry may accept no other repositories than those of the two images. */
 async function reportOlm(docker: Docker, pushed: PushedImages, target: OlmTarget): Promise<void> {
   try {
     await pushOlm(docker, pushed, target, say)

@@ -153,7 +153,7 @@ export class Cluster implements ObjectSource {
 
   problems(): readonly Problem[] {
     const ofServer = this.#outages.problems().filter(({ name }) => !OPTIONAL_STATUSES.has(name))
-    // Release 0.1.0 ignored this namespace, so an installation may name it without the permission.
+    // An installation may name the namespace of frr-k8s without the permission. Everything else works then.
     const elsewhere = [...this.#forbidden].map((copy) => this.#nameOf(copy))
     return [
       ...ofServer.map(

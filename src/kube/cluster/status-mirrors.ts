@@ -24,7 +24,7 @@ export interface StatusMirrorsOptions extends Writing {
   readonly onChange: () => void
 }
 
-/** Kinds that an older installation may lack. That is logged, but it is no problem to report. */
+/** Kinds of frr-k8s, whose CRDs an installation may lack. That is logged, but it is no problem to report. */
 export const OPTIONAL_STATUSES: ReadonlySet<string> = new Set([
   RESOURCES.BGPSessionState.plural,
   RESOURCES.FRRNodeState.plural,

@@ -23,8 +23,8 @@ export interface LeaseSpec {
  * 5. The stand-by never uses that key again: its write may take effect late, and a proof would let the leader continue.
  * 6. A leader without a proof for `LATE_MS` removes its acceptance from the Lease, and continues.
  *
- * A broken connection alone proves nothing, because a firewall can break it while the leader lives. Older controllers
- * accept no key, so the whole duration of the Lease applies beside them.
+ * A broken connection alone proves nothing, because a firewall can break it while the leader lives. If the leader
+ * has accepted no key, the whole duration of the Lease applies.
  */
 export interface LeaseWatch {
   /** The stand-by proves with this public key that it hears the leader. */

@@ -1,6 +1,6 @@
 // The direct connection between the leading controller and a stand-by, over HTTP on a port that the leader has open anyway.
 // The stand-by proves with a signature that it has received each answer. It asks for a standing connection (leader-line.ts).
-// A leader before 0.5.0 has none, and gets a few questions a second, each with the proof for the answer before.
+// If a proxy rejects that, the leader gets a few questions a second, each with the proof for the answer before.
 // `election.ts` decides what follows from it. A Pod that can reach the port can neither forge a proof nor prevent one.
 import {
   createHmac,

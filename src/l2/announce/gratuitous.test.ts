@@ -537,7 +537,7 @@ for (const text of ['192.0.2.1', '2001:db8::1']) {
       assert.deepEqual(heard, rank)
     }
     check(writeAnnouncement(bytes, 0, onLink, 0))
-    // A speaker before 0.5.0 reads only the first bytes, as `check` does.
+    // `check` reads only the first bytes.
     const withTenure = Uint8Array.of(...rank, 0x80, 2, 3, 4, 5, 6, 7, 8)
     const length = writeProbe(
       bytes,

@@ -6,7 +6,7 @@
 //   17 to 19   the cluster
 //
 // The bytes from 12 on are the tenure, which decides between clusters. Only probes and their answers have one, so an
-// announcement stays a frame of the usual length. Speakers before 0.5.0 neither send nor read it.
+// announcement stays a frame of the usual length.
 import { RANK_BYTES, TENURE_BYTES } from '../layer2.ts'
 
 const HAS_TENURE = 0x80
