@@ -64,7 +64,6 @@ class PickyFrr implements FrrEdge {
   storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()
-  sessions: FrrEdge['sessions'] = async () => []
 
   on(_event: 'change', listener: () => void): void {
     this.#listeners.push(listener)
