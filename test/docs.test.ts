@@ -118,9 +118,7 @@ test('the README links every page, or its topic does', () => {
       normalize(join(dirname(from), text.split('#')[0]!)),
     )
   const linked = ['README.md', 'docs/operations.md', 'docs/troubleshooting.md'].flatMap(linksOf)
-  const missing = find('docs/**/*.md').filter(
-    (path) => !path.startsWith('docs/runbooks/') && !linked.includes(path),
-  )
+  const missing = find('docs/**/*.md').filter((path) => !linked.includes(path))
   none(missing, 'pages that a reader cannot find')
 })
 
