@@ -16,10 +16,12 @@ const ON_ALL_NODES = [
   `address add ${HIGHER}/32 dev kube-ipvs0`,
 ] as const
 
-/** Version 0.1.0 let FRR choose the identifier. */
+/** FRR has chosen the identifier, because its configuration names none. */
 async function openNode(version: FrrVersion, addresses: readonly string[]) {
   await using stack = new AsyncDisposableStack()
-  const { node, addRoutes } = stack.use(await openOldNode(version))
+  const { node, addRoutes } = stack.use(
+    await openOldNode(version, { release: '0.5.0', lacksRouterId: true }),
+  )
   await node.netns.ip(...addresses)
   const restartFrr = async () => {
     for (const daemon of node.frr.daemons) await node.frr.kill(daemon, 'SIGKILL')

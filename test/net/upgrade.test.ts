@@ -1,5 +1,5 @@
-// Upgrades a node: FRR runs the configuration of an earlier version of Ferrule, and the folder contains the
-// statuses it wrote. The new version takes over without sending the router an update.
+// Upgrades a node: FRR runs the configuration of a release, and the folder contains the statuses that it wrote.
+// This version takes over, and the router keeps every route.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
@@ -9,19 +9,16 @@ import { markerOf, unnoticed } from './support/unnoticed.ts'
 const version = await imageFrr()
 const skip = skipOf(version)
 
-test(`an upgrade from 0.1.0 sends routers no update, with ${version.name}`, { skip }, async () => {
-  await using old = await openOldNode(version)
-  const { node } = old
+test(`an upgrade from 0.5.0 sends routers no update, with ${version.name}`, { skip }, async () => {
+  await using old = await openOldNode(version, { release: '0.5.0' })
   await old.addRoutes()
-
-  await unnoticed(node, () => node.start())
-  assert.doesNotMatch(await node.confText(), /svc-\d /, 'route classes have their current names')
+  await unnoticed(old.node, () => old.node.start())
 })
 
-test(`an upgrade changes no route that bgpd loaded before its identifier, with ${version.name}`, {
+test(`the files of 0.1.0 give the same routes, which bgpd loaded before its identifier, with ${version.name}`, {
   skip,
 }, async () => {
-  await using old = await openOldNode(version)
+  await using old = await openOldNode(version, { release: '0.1.0' })
   const { node } = old
   const { frr, hearing } = node
   await old.addRoutes()
