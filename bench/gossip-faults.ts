@@ -1,5 +1,5 @@
 // Measures the failover and the false deaths of real gossip processes with bad networks and busy cores, beside the last release.
-// test/sim/beside-release.ts has the same faults with hundreds of samples.
+// test/sim/lines-on-off.ts has the same faults with hundreds of samples.
 import { setTimeout as delay } from 'node:timers/promises'
 import { skipWithoutGo } from '../test/membership-go/build.ts'
 import {

@@ -4,7 +4,7 @@ import { copyFile, mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { RELEASES, unpackRelease } from '../test/support/repository/release.ts'
+import { LAST_RELEASE, unpackLastRelease } from '../test/support/repository/release.ts'
 import { buildBundle } from '../tools/images/build.ts'
 
 export interface Program extends AsyncDisposable {
@@ -16,14 +16,14 @@ export interface Program extends AsyncDisposable {
 
 const ROOT = join(import.meta.dirname, '..')
 
-export const LAST_RELEASE = '0.4.0'
+export { LAST_RELEASE }
 
 /** A release is built by its own script. */
 export async function buildProgram(release?: typeof LAST_RELEASE): Promise<Program> {
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-program-'))
   const root = release ? join(dir, 'release') : ROOT
   if (release) {
-    await unpackRelease(RELEASES[release], root)
+    await unpackLastRelease(root)
     await execa(process.execPath, [join(root, 'tools/images/build.ts'), join(dir, 'dist')])
   } else await buildBundle(join(dir, 'dist'))
   // The bundle looks for its templates beside its folder, as in a package.

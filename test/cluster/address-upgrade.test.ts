@@ -6,7 +6,7 @@ import { watchCollection } from '../../src/kube/watch/collection.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { RELEASES, unpackRelease } from '../support/repository/release.ts'
+import { unpackLastRelease } from '../support/repository/release.ts'
 import { skipWithoutCluster } from './support/control-plane.ts'
 import { openLayer2Cluster } from './support/layer2-cluster.ts'
 import { addressOfNode, endpointsText, NAMESPACE, objectText, SHOP } from './support/objects.ts'
@@ -62,7 +62,7 @@ test('shared, retained and conflicting addresses of 0.5.0 stay through an upgrad
   skip: await skipWithoutCluster(),
 }, async () => {
   using files = temporaryFolder()
-  const released = await unpackRelease(RELEASES['0.5.0'], files.path('release'))
+  const released = await unpackLastRelease(files.path('release'))
   await using cluster = await openLayer2Cluster({ entry: released })
   const { controller, nodes } = cluster
   await controller.kill('SIGTERM')

@@ -186,7 +186,7 @@ suite('the chart and the installed release', { skip }, () => {
       assert.doesNotMatch(await render({ ...confirmed, ...edit }), /--allow-service-loss/)
     }
     // That version would not start with the flag.
-    const old = { ...POOLS, controller: { image: { tag: '0.4.0' } } }
+    const old = { ...POOLS, controller: { image: { tag: '0.5.0' } } }
     assert.doesNotMatch(await render(old), /--prune/)
   })
 

@@ -8,6 +8,7 @@ import { stringify } from 'yaml'
 import { releasedCharts } from '../promises/record.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
+import { LAST_RELEASE } from '../support/repository/release.ts'
 import { ROOT } from '../support/repository/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { type Helm, openHelm } from './support/helm.ts'
@@ -17,7 +18,7 @@ import { skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
 const CHART = join(ROOT, 'charts/ferrule')
 const NAMESPACE = 'metallb-system'
 const RELEASE = ['ferrule', '-n', NAMESPACE]
-const FIRST_CHART = releasedCharts().find(({ version }) => version === '0.1.0')!.chart
+const LAST_CHART = releasedCharts().find(({ version }) => version === LAST_RELEASE)!.chart
 const skip = (await skipWithoutKube()) || (await skipWithoutHelm())
 
 const VALUES = {
@@ -125,7 +126,7 @@ suite('helm upgrade from a release', { skip }, () => {
     const crd = 'crd/frrconfigurations.frrk8s.metallb.io'
     const file = join(ROOT, 'manifests/crds/frrk8s.metallb.io_frrconfigurations.yaml')
     await server.kubectl('apply', '--server-side', '-f', file)
-    await helm.run(['install', ...RELEASE, FIRST_CHART])
+    await helm.run(['install', ...RELEASE, LAST_CHART])
     await upgrade()
     await helm.run(['uninstall', ...RELEASE])
     await helm.run(['install', ...RELEASE, CHART])
@@ -133,15 +134,15 @@ suite('helm upgrade from a release', { skip }, () => {
     assert.match(await helm.run(['get', 'manifest', ...RELEASE]), /name: frrnodestates\./)
   })
 
-  test('a policy against hostPath does not stop the upgrade from 0.1.0', async (t) => {
+  test('a policy against hostPath does not stop the upgrade of a release that has none', async (t) => {
     const rules = NO_HOST_PATH.map((object) => stringify(object)).join('---\n')
     await server.apply(rules)
     t.after(() => server.delete(rules))
     const daemonSet = join(ROOT, 'manifests/speaker/daemon-set.yaml')
     const create = () => server.kubectl('create', '--dry-run=server', '-f', daemonSet)
     await eventually(() => assert.rejects(create(), /hostPath is forbidden/), 60_000)
-    await helm.run(['install', ...RELEASE, FIRST_CHART])
-    await upgrade()
+    await helm.run(['install', ...RELEASE, LAST_CHART, '--set=speaker.stateVolume=emptyDir'])
+    await upgrade('--reset-values')
     await assert.rejects(upgrade('--set=speaker.stateVolume=hostPath'), /hostPath is forbidden/)
   })
 })

@@ -1,5 +1,5 @@
 // Drill: handover. The hand-over as a guest on its node: beside the administrator's nft, in a bug report, and when it is removed.
-// The speakers have the nft of the image, and start over the rules of 0.4.0.
+// The speakers have the nft of the image, and start over the rules of the last release.
 import assert from 'node:assert/strict'
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { after, before, suite, test } from 'node:test'
@@ -8,7 +8,7 @@ import { parseStoredNodes } from '../../src/handover/rules/stored-nodes.ts'
 import { NODES } from '../nodes/support/network.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { RELEASES, unpackRelease } from '../support/repository/release.ts'
+import { unpackLastRelease } from '../support/repository/release.ts'
 import { read } from '../support/repository/source.ts'
 import {
   allReady,
@@ -28,7 +28,7 @@ suite('beside the administrator', { skip }, () => {
   const n2 = () => site.nodes.n2.netns
 
   before(async () => {
-    const entry = await unpackRelease(RELEASES['0.4.0'], files.path('release'))
+    const entry = await unpackLastRelease(files.path('release'))
     const prefix = ['env', `PATH=${await folderOfNft(NFT_SUITES['1.1.3'])}:${process.env.PATH}`]
     site = await openHandoverSite(
       ['--handover=10m'],

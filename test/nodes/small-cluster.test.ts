@@ -1,5 +1,5 @@
 // Drill: topologies. Follows the pages on pools in the nodes' network, Gateways, ping and `localSharing` on three kubelets with
-// the hand-over. The features come on in the middle of a rollout from 0.4.0, and stay on in the rollback.
+// the hand-over. The features come on in the middle of a rollout from the last release, and stay on in the rollback.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { Netns } from '../../tools/lab/netns.ts'
@@ -21,7 +21,7 @@ const GATEWAY_PAGE = 'docs/gateways.md'
 const PATIENCE_MS = 120_000
 /** The addresses of the pages. */
 const [BLOG, GATEWAY, SINGLE] = ['192.0.2.230', '192.0.2.42', '198.51.100.200']
-const [NGINX, MIXED] = ['192.0.2.43', '192.0.2.55']
+const NGINX = '192.0.2.43'
 const prefix = (name: string) => `2001:db8:${name}::/64`
 const blogIn = (name: string) => `2001:db8:${name}::1080`
 const urlOf = (address: string) => `http://${address.includes(':') ? `[${address}]` : address}/`
@@ -108,22 +108,22 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
   )
 
   harmlessStep(
-    'beside speakers of 0.4.0, externalIPs work, and one new node gives a pool no network',
+    "among mixed versions, externalIPs work, and a pool in the nodes' network answers in both families",
     async () => {
       await soon(() => gatewayPage.follow('An address in externalIPs'))
       await answers(GATEWAY)
-      await page.followLine('kubectl apply -f home.yaml')
-      await poolSays(/has no IPv6 network.*2001:db8:a::\/64 \(eth0 of 1 node\).*nodeSelectors/)
-      assert.equal(await addressesOf('blog'), '')
+      await page.follow("Follow the nodes' network")
+      await answers(BLOG)
+      await answers(blogIn('a'))
     },
   )
 
   harmlessStep(
-    'beside speakers of 0.4.0, each of them announces a shared address for its own Pods',
+    'among mixed versions, only the node with both Pods announces a shared address',
     async () => {
       await site.place('mail', ['n3'])
       await page.follow('Share an address with the policy Local')
-      await site.cluster.router.routes(SINGLE, ['n2', 'n3'])
+      await site.cluster.router.routes(SINGLE, ['n3'])
     },
   )
 
@@ -136,12 +136,6 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
     },
     4,
   )
-
-  harmlessStep("a pool in the nodes' network answers in both families", async () => {
-    await page.follow("Follow the nodes' network")
-    await answers(BLOG)
-    await answers(blogIn('a'))
-  })
 
   harmlessStep('accidents renumber nothing, and a new prefix costs IPv4 no request', async (t) => {
     const { neighbor, nodes } = site.cluster
@@ -220,7 +214,7 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
   )
 
   harmlessStep(
-    'only a node with both Pods announces a shared address, and one failure spares the other Service',
+    "a shared address shows the client's own address, and one failure spares the other Service",
     async () => {
       const { router, client } = site.cluster
       await router.routes(SINGLE, ['n3'])
@@ -282,7 +276,7 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
     },
   )
 
-  harmlessStep('every announced address answers ping, until it is withdrawn', async () => {
+  async function allAnswerPing(): Promise<void> {
     const { client, neighbor } = site.cluster
     const targets = [
       ...[BLOG, blogIn('9'), GATEWAY, NGINX].map((address) => [address, neighbor] as const),
@@ -294,6 +288,10 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
       assert.match(output, /3 packets transmitted, 3 received, 0% packet loss/)
       assert.doesNotMatch(output, /From |DUP/)
     }
+  }
+
+  harmlessStep('every announced address answers ping, until it is withdrawn', async () => {
+    await allAnswerPing()
     await kubectl(...OWN, 'annotate', 'ipaddresspool/edge', 'ferrule.dev/allow-service-loss=always')
     await patchPool('edge', { extraClasses: null })
     await soon(() => assert.rejects(ping(NGINX)))
@@ -303,81 +301,21 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
   })
 
   harmlessStep(
-    "the page's preparation for a rollback keeps the addresses of the nodes' network",
+    'after the rollback, every Service keeps its addresses, and they answer',
     async () => {
-      await using v6 = new Customer(site.cluster.neighbor, urlOf(blogIn('9')), 50)
-      await v6.served()
-      const from = Date.now()
-      const named = `metallb.io/loadBalancerIPs=${BLOG},${blogIn('9')}`
-      await kubectl('annotate', '--overwrite', 'service', 'blog', named)
-      const addresses = ['192.0.2.224/28', '2001:db8:9::1000/120']
-      await patchPool('home', { addresses, nodeNetwork: null, reservations: null })
-      await soon(async () => {
-        const path = 'jsonpath={.status.nodeNetworks}'
-        assert.equal(await kubectl(...OWN, 'get', 'ipaddresspool/home', '-o', path), '')
-      })
-      await v6.served()
-      assert.deepEqual(v6.failedSince(from), [])
-    },
-  )
-
-  harmlessStep(
-    'a pool that still has only nodeNetwork stops the rollback at the first node',
-    async () => {
-      const inPool = (name: string, spec: object, family: string) =>
-        objectText('IPAddressPool', name, spec) +
-        objectText('L2Advertisement', name, { ipAddressPools: [name] }) +
-        serviceText(name, { 'metallb.io/address-pool': name }, { ipFamilies: [family] })
-      await site.cluster.server.apply(
-        inPool(
-          'forgotten',
-          { nodeNetwork: { hosts: ['::2000/120'], within: ['2000::/3'] } },
-          'IPv6',
-        ) +
-          inPool(
-            'mixed',
-            {
-              addresses: [`${MIXED}/32`],
-              nodeNetwork: { hosts: ['::3000/120'], within: ['2000::/3'] },
-            },
-            'IPv4',
-          ),
-      )
-      await answers('2001:db8:9::2000')
-      await answers(MIXED)
-      await site.cluster.server.apply(withHandover(site.oldManifest))
+      const { server, router, client, neighbor } = site.cluster
+      const allAddresses = () => Promise.all(['blog', 'site', 'mail', 'nginx'].map(addressesOf))
+      const before = await allAddresses()
+      await server.apply(withHandover(site.oldManifest, 'RollingUpdate', '--answer-ping'))
       await kubectl(...OWN, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
-      await soon(async () => {
-        const said = await kubectl(
-          ...OWN,
-          'get',
-          'configurationstates',
-          '-o',
-          'jsonpath={..errorSummary}',
-        )
-        assert.match(said, /forgotten.*stops the rollout/)
-      })
-      await answers(MIXED)
-      assert.equal(await addressesOf('forgotten'), '2001:db8:9::2000')
-      await patchPool('forgotten', { addresses: ['2001:db8:9::2000/120'] })
-    },
-    2,
-  )
-
-  harmlessStep(
-    'after the rollback, only the Services that need a feature lose anything',
-    async () => {
       await rolledOut()
-      for (const address of [BLOG, blogIn('9'), GATEWAY, MIXED, '2001:db8:9::2000'])
-        await answers(address)
-      await soon(async () => {
-        const shared = await Promise.all(['site', 'mail'].map(addressesOf))
-        assert.deepEqual(shared.sort(), ['', SINGLE])
-      })
-      assert.equal(await addressesOf('nginx'), NGINX)
-      await site.cluster.neighbor.ip('neighbor flush all')
-      await assert.rejects(get(NGINX))
-      await soon(() => assert.rejects(ping(PLAIN.routed, site.cluster.client)))
+      // kube-proxy would serve a client with a cached entry also without a speaker.
+      await neighbor.ip('neighbor flush all')
+      for (const address of [BLOG, blogIn('9'), GATEWAY, NGINX]) await answers(address)
+      await router.routes(SINGLE, ['n1'])
+      await answers(SINGLE, client)
+      await allAnswerPing()
+      assert.deepEqual(await allAddresses(), before)
     },
     6,
   )

@@ -25,7 +25,7 @@ after(async () => {
   if (!skip) await browser.close()
 })
 
-const well = { version: '0.1.0', speaker: speakerIn({ upAt: Date.UTC(2026, 0, 1) }) }
+const well = { version: '0.5.0', speaker: speakerIn({ upAt: Date.UTC(2026, 0, 1) }) }
 const down = { speaker: speakerIn({ down: { 'tor-b': 'Hold Timer Expired' } }) }
 
 type Seen = Scene & Visit
@@ -74,7 +74,7 @@ page('a healthy speaker: the headline and the tables say so', well, async ({ pag
     [name, here, addresses, pool, bgp, layer2],
     ['build/registry', 'announced', '198.51.100.40', 'public', 'tor-a, tor-b, tor-c', '–'],
   )
-  assert.equal(await textOf(on, '#facts'), '10.0.0.11 · AS 64500 · FRR 10.3 · Ferrule 0.1.0')
+  assert.equal(await textOf(on, '#facts'), '10.0.0.11 · AS 64500 · FRR 10.3 · Ferrule 0.5.0')
   const counts = await on.locator('#counts a').allInnerTexts()
   assert.deepEqual(counts, [
     'Configuration valid',
@@ -465,7 +465,7 @@ page(
   },
 )
 
-const row = { speaker: 'ready', version: '0.3.0', sessions: 2, sessionsUp: 2, layer2: 1 } as const
+const row = { speaker: 'ready', version: '0.6.0', sessions: 2, sessionsUp: 2, layer2: 1 } as const
 const status = {
   at: 0,
   sessions: 4,
@@ -499,6 +499,6 @@ page(
       '192.0.2.1',
       'it rains To fix: wait',
     ])
-    assert.deepEqual(await cellsOf(on, 'nodes'), ['n2', 'not ready', '0.3.0', '0 of 2', '0'])
+    assert.deepEqual(await cellsOf(on, 'nodes'), ['n2', 'not ready', '0.6.0', '0 of 2', '0'])
   },
 )

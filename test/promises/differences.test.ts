@@ -78,17 +78,12 @@ for (const [what, path, value, expected] of [
 
 for (const [version, kind, line, isExcused] of [
   ['0.10.0', 'corrected', 'lost: a', true],
-  ['0.10.0', 'breaking', 'lost: a', false],
-  ['0.3.0', 'breaking', 'lost: a', true],
-  ['0.2.0', 'corrected', 'lost: a', false],
+  ['0.5.0', 'corrected', 'lost: a', false],
   ['0.10.0', 'optionalPermissions', 'permissions: a', true],
   ['0.10.0', 'optionalPermissions', 'lost: a', false],
 ] as const) {
-  test(`"${line}" as ${kind} in ${version} is ${isExcused ? '' : 'not '}excused for 0.2.0`, () => {
+  test(`"${line}" as ${kind} in ${version} is ${isExcused ? '' : 'not '}excused for 0.5.0`, () => {
     const accepted = [{ version, kind, lines: [line] }]
-    assert.deepEqual(
-      excusedFor('0.2.0', { accepted, released: ['0.2.0', '0.3.0'] }),
-      isExcused ? [line] : [],
-    )
+    assert.deepEqual(excusedFor('0.5.0', accepted), isExcused ? [line] : [])
   })
 }

@@ -27,7 +27,7 @@ for (const record of records) {
 
 for (const [version, lines] of found) {
   test(`nothing of ${version} is lost, changed or newly demanded`, () => {
-    const excused = excusedFor(version, { accepted, released })
+    const excused = excusedFor(version, accepted)
     const open = lines.filter((line) => !excused.includes(line))
     assert.ok(open.length === 0, `differences from ${version}:\n${open.join('\n')}\n`)
   })
@@ -41,10 +41,11 @@ test('accepted.yaml has only differences that exist', () => {
   )
 })
 
-test('every released version of the changelog has a record', () => {
-  const versions = [...changelog.matchAll(/^## (\S+)(?!.*unreleased)(?: .*)?$/gm)].map(
-    ([, version]) => version,
-  )
+test('every released version of the changelog since 0.5.0 has a record', () => {
+  const headings = changelog
+    .slice(0, changelog.indexOf('\n## 0.4.0'))
+    .matchAll(/^## (\S+)(?!.*unreleased)(?: .*)?$/gm)
+  const versions = [...headings].map(([, version]) => version)
   assert.deepEqual(released.toSorted(), versions.sort())
   assert.deepEqual(
     releasedCharts()
@@ -52,20 +53,4 @@ test('every released version of the changelog has a record', () => {
       .sort(),
     versions,
   )
-})
-
-test('the runbook_url of each alert of 0.1.0 and 0.2.0 leads to its runbook', () => {
-  const names = records
-    .filter(({ version }) => /^0\.[12]\./.test(version))
-    .flatMap(({ offers }) => Object.keys(offers))
-    .flatMap((key) => /^alert (\w+)$/.exec(key)?.[1] ?? [])
-  assert.equal(new Set(names).size, 21)
-  for (const name of names) {
-    assert.ok(
-      read(`docs/runbooks/${name}.md`).includes(`(../alerts.md#${name.toLowerCase()})`),
-      name,
-    )
-  }
-  // In 0.2.0, three alerts share this link.
-  assert.match(read('docs/runbooks/MetalLBAddressPoolUsage.md'), /\(\.\.\/alerts\.md#\w+\)/)
 })

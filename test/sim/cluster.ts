@@ -31,7 +31,7 @@ export interface SimMember {
   at: GossipEndpoint
   readonly fastDetector: boolean
   ring: GossipRing | undefined
-  readonly protocol: GossipProtocol
+  readonly keepsLines: boolean
   lines: LineTable | undefined
   isStopped: boolean
   /** Its machine has no power: not even the kernel answers. */
@@ -43,9 +43,6 @@ export interface SimMember {
   timerAt: number
   packets: number
 }
-
-const TODAY = { openRing, stepSwim, nextTickAt }
-export type GossipProtocol = typeof TODAY
 
 export type ClusterEvent =
   | { readonly kind: 'joined' | 'left' | 'changed'; readonly node: string }
@@ -62,8 +59,8 @@ export interface ClusterOptions {
   /** The longest delay of a timer, as on a busy machine. */
   readonly lagMs?: number
   readonly timing?: GossipTiming
-  /** The code of an earlier release for the member with this index. */
-  readonly releaseOf?: (index: number) => GossipProtocol | undefined
+  /** Whether the member with this index keeps lines; by default all do. Without them, it has only heartbeats. */
+  readonly keepsLines?: (index: number) => boolean
   /** The clocks of the machines differ, so their pulses do not come together. */
   readonly hasSkew?: boolean
   readonly onEvent?: (by: SimMember, event: ClusterEvent) => void
@@ -103,17 +100,17 @@ export class Cluster {
     this.#inBytes = options.inBytes ?? false
     this.#onEvent = options.onEvent ?? (() => {})
     this.members = Array.from({ length: size }, (_, index) =>
-      this.#addMember(index, slow, options.releaseOf?.(index)),
+      this.#addMember(index, slow, options.keepsLines?.(index) ?? true),
     )
   }
 
-  #addMember(index: number, slow: number, protocol = TODAY): SimMember {
+  #addMember(index: number, slow: number, keepsLines: boolean): SimMember {
     const member: SimMember = {
       index,
       name: `node-${index}`,
       at: this.#freshAddress(),
       ring: undefined,
-      protocol,
+      keepsLines,
       lines: undefined,
       fastDetector: !this.random.chance(slow),
       isStopped: false,
@@ -140,7 +137,7 @@ export class Cluster {
     this.#fallSilent(member)
     member.isOff = false
     const { name, at, fastDetector } = member
-    member.ring = member.protocol.openRing({
+    member.ring = openRing({
       name,
       ...at,
       timing: this.#timing,
@@ -151,7 +148,7 @@ export class Cluster {
     })
     if (!fastDetector) ownEntry(member.ring).vsn = METALLB_VSN
     member.lines?.closeAll()
-    if (fastDetector && member.protocol === TODAY) this.#startLines(member, member.ring)
+    if (fastDetector && member.keepsLines) this.#startLines(member, member.ring)
     member.silent.until = this.clock.now
     this.run(member, { kind: 'start' })
     this.#joinRegularly(member, member.ring)
@@ -275,14 +272,14 @@ export class Cluster {
   run(member: SimMember, event: SwimEvent): readonly SwimEffect[] {
     const { ring } = member
     if (!ring) return []
-    const effects = member.protocol.stepSwim(ring, event, this.clock.now)
+    const effects = stepSwim(ring, event, this.clock.now)
     for (const effect of effects) this.#runEffect(member, ring, effect)
     this.#setTimer(member)
     return effects
   }
 
   #setTimer(member: SimMember): void {
-    const due = member.ring ? member.protocol.nextTickAt(member.ring) : Number.POSITIVE_INFINITY
+    const due = member.ring ? nextTickAt(member.ring) : Number.POSITIVE_INFINITY
     if (due >= member.timerAt) return
     member.timerAt = due
     this.clock.at(due + this.random.between(0, this.#lagMs), () => {
@@ -295,8 +292,7 @@ export class Cluster {
     member.timerAt = Number.POSITIVE_INFINITY
     member.lines?.readEnded(this.clock.now)
     for (const at of member.lines?.takeDials(this.clock.now) ?? []) this.#dial(member, at)
-    if (member.ring && member.protocol.nextTickAt(member.ring) <= this.clock.now)
-      this.run(member, { kind: 'tick' })
+    if (member.ring && nextTickAt(member.ring) <= this.clock.now) this.run(member, { kind: 'tick' })
     else this.#setTimer(member)
   }
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { playControllers } from './controllers/play.ts'
 
-const SEEDS = process.env.SIM === 'all' ? 400 : 40
+const SEEDS = process.env.SIM === 'all' ? 400 : 8
 
 test(`in ${SEEDS} runs, no address is given twice, and none is taken from a Service`, async (t) => {
   const sum = { writes: 0, takeovers: 0 }

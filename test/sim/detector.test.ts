@@ -35,7 +35,7 @@ function detectionMs(
 }
 
 function detectionRange(size: number, slow: number): { least: number; most: number } {
-  const times = Array.from({ length: IS_LONG ? 60 : 8 }, (_, at) => {
+  const times = Array.from({ length: IS_LONG ? 60 : 3 }, (_, at) => {
     const cluster = settledCluster({ size, seed: at + 1, slow, lagMs: 5 })
     return detectionMs(cluster, cluster.random.oneOf(cluster.members))
   })
@@ -77,7 +77,7 @@ function accusersIn(seed: number, size: number, harm: (ring: Cluster, member: Si
   return { accusers, harmed: harmed.name }
 }
 
-const HARMED_SEEDS = IS_LONG ? 200 : 20
+const HARMED_SEEDS = IS_LONG ? 200 : 8
 
 test('a member that is cut off accuses no other, and the others accuse it', () => {
   for (let seed = 1; seed <= HARMED_SEEDS; seed++) {

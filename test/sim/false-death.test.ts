@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { Cluster, type SimMember } from './cluster.ts'
 import { playScenario, type Scenario, scenarioOf } from './scenario.ts'
 
-const SEEDS = process.env.SIM === 'all' ? 1_500 : 150
+const SEEDS = process.env.SIM === 'all' ? 1_500 : 40
 /** Members forget a dead node and its death after 30 s. */
 const REMEMBERED_MS = 29_000
 const SETTLE_MS = 20_000

@@ -7,7 +7,8 @@ import type { Cluster, SimMember } from './cluster.ts'
 import { settledCluster } from './settled.ts'
 
 const IS_LONG = process.env.SIM === 'all'
-const SEEDS = IS_LONG ? 20 : 2
+const SEEDS = IS_LONG ? 20 : 1
+const AWAY_MS = IS_LONG ? [40_000, 70_000] : [40_000]
 
 interface Return {
   readonly size: number
@@ -50,7 +51,7 @@ for (const cutOff of [1, 4])
   for (const end of ['crash', 'leave'] as const)
     test(`a node ends by "${end}" while ${cutOff} of 30 are cut off: it stays dead`, () => {
       for (let seed = 1; seed <= SEEDS; seed++)
-        for (const awayMs of [40_000, 70_000]) {
+        for (const awayMs of AWAY_MS) {
           const believed = believedMs({ size: 30, seed, awayMs, cutOff, end })
           const run = `seed ${seed}, cut off for ${awayMs} ms: ${JSON.stringify(believed)}`
           assert.equal(believed.others, 0, run)

@@ -8,6 +8,8 @@ import { LanClient, LanNode } from './layer2/responders.ts'
 import { seededRandom } from './random.ts'
 
 const VIP = '192.0.2.1'
+/** Both numbers exceed the limits of the probes and of the reports. */
+const CROWD = process.env.SIM === 'all' ? 5_000 : 500
 const many = (length: number) => Array.from({ length }, (_, n) => `198.18.${n >> 8}.${n & 255}`)
 
 /** `sent` counts the frames of `node`. */
@@ -146,13 +148,13 @@ test('the kernel of a former holder causes no conflict and delays no takeover, b
   assert.deepEqual(node.news, [`conflict defending ${VIP} 99`])
 })
 
-test('a better speaker has 5,000 addresses: few probes and reports, and its death is noticed for all of them at once', () => {
+test(`a better speaker has ${CROWD} addresses: few probes and reports, and its death is noticed for all of them at once`, () => {
   const { lan, node, sent, pass } = openLan()
   const better = new LanNode(lan, { id: 2, rank: 1, cluster: 1 })
-  node.own(many(5_000))
-  better.own(many(5_000))
+  node.own(many(CROWD))
+  better.own(many(CROWD))
   pass(60_000)
-  assert.deepEqual([node.silent.length, node.news.length], [5_000, 256])
+  assert.deepEqual([node.silent.length, node.news.length], [CROWD, 256])
   sent.question = 0
   pass(60_000)
   assert.ok(sent.question <= 60 * 200 + 200, `${sent.question} in a minute`)

@@ -7,7 +7,7 @@ import { LanClient, LanNode, type NodeFacts } from './layer2/responders.ts'
 import { seededRandom } from './random.ts'
 
 const VIP = '192.0.2.1'
-const SEEDS = process.env.SIM === 'all' ? 200 : 10
+const SEEDS = process.env.SIM === 'all' ? 200 : 2
 /** By now the first owner has announced its address. */
 const START_MS = 30_000
 const MINUTE_MS = 60_000

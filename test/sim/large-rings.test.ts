@@ -13,7 +13,7 @@ const RINGS: readonly (readonly [size: number, seeds: number])[] =
         [100, 4],
         [200, 2],
       ]
-    : [[25, 3]]
+    : [[25, 1]]
 
 for (const [size, seeds] of RINGS)
   for (let seed = 1; seed <= seeds; seed++)

@@ -3,20 +3,51 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { play } from './layer2/play.ts'
 
-const SEEDS = process.env.SIM === 'all' ? 400 : 60
+/**
+ * How many looks the judge took, and how many of them each limit excused. A run is the same on every machine, so a count
+ * changes only with the product or the faults. Before you accept a higher one, find its seed with `play.ts FIRST-LAST`,
+ * and read that run.
+ */
+const PINNED =
+  process.env.SIM === 'all'
+    ? {
+        seeds: 400,
+        looks: {
+          judged: 67_942,
+          'a later machine always defends': 136,
+          'a lone node cannot see its link return': 16,
+          'a node cannot hear the first machine': 8,
+          'a speaker of MetalLB takes part': 202,
+          'all objects are old': 16,
+          'the gossip is slow after several faults': 38,
+          'the next owner cannot know of the conflict': 324,
+          'the second cluster found the address free': 284,
+          'the switch learns from a later machine': 66,
+          'the switch removes ranks': 318,
+        },
+      }
+    : {
+        seeds: 20,
+        looks: {
+          judged: 1_952,
+          'a later machine always defends': 8,
+          'the second cluster found the address free': 8,
+          'the switch learns from a later machine': 8,
+        },
+      }
 
-test(`the rules hold in ${SEEDS} runs, and their limits excuse few looks`, async () => {
-  const looks = { judged: 0, excused: 0 }
-  for (let seed = 1; seed <= SEEDS; seed++) {
-    const { violation, counts, story } = await play({ seed, version: 'today' })
+test(`the rules hold in ${PINNED.seeds} runs, and each limit excuses as many looks as before`, async () => {
+  const looks: Record<string, number> = {}
+  for (let seed = 1; seed <= PINNED.seeds; seed++) {
+    const { violation, counts, story } = await play({ seed })
     assert.equal(
       violation,
       undefined,
       [`seed ${seed}`, ...story, JSON.stringify(violation)].join('\n'),
     )
-    for (const [name, count] of counts) looks[name === 'judged' ? name : 'excused'] += count
+    for (const [name, count] of counts) looks[name] = (looks[name] ?? 0) + count
   }
-  assert.ok(looks.excused < 0.04 * looks.judged, JSON.stringify(looks))
+  assert.deepEqual(looks, PINNED.looks)
 })
 
 for (const [seed, what] of [
@@ -25,22 +56,20 @@ for (const [seed, what] of [
   [4921, 'news in its metadata does not bring a deaf node back'],
 ] as const) {
   test(what, async () => {
-    assert.equal((await play({ seed, version: 'today' })).violation, undefined)
+    assert.equal((await play({ seed })).violation, undefined)
   })
 }
 
-// These show that the judge can fail. After a change of the faults, `play.ts 1-1000 0.4.0` finds other seeds.
-for (const [fault, seed, rule] of [
-  ['a node without the API server stays elected', 145, 'served'],
-  ['an address won during a pause is not announced', 241, 'served'],
-  ['the owner ignores a brief claim', 298, 'served'],
-  ['a deaf node draws the clients', 258, 'served'],
-  ['a second cluster takes addresses', 174, 'first keeps'],
-  ['the next owner forgets a conflict', 101, 'first keeps'],
+// These show that the judge can fail. After a change of the faults, `play.ts 1-1000 ROW` finds other seeds.
+for (const [without, seed, rule] of [
+  ['silent', 1, 'reported'],
+  ['misled', 1, 'served'],
+  ['paced', 10, 'no flood'],
+  ['uncheckedRival', 55, 'first keeps'],
+  ['unprobed', 55, 'first keeps'],
+  ['hadItFirst', 55, 'first keeps'],
 ] as const) {
-  test(`only in 0.4.0, ${fault}`, async () => {
-    assert.equal((await play({ seed, version: '0.4.0' })).violation?.rule, rule)
-    const { violation, counts } = await play({ seed, version: 'today' })
-    assert.deepEqual([violation, [...counts.keys()]], [undefined, ['judged']])
+  test(`without the row ${without} of the decision, the rule "${rule}" breaks`, async () => {
+    assert.equal((await play({ seed, without })).violation?.rule, rule)
   })
 }

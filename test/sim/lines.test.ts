@@ -1,19 +1,19 @@
-// Lines must do no harm: release 0.4.0, which has none, gets the same faults.
+// Lines must do no harm: a ring without them gets the same faults.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { isMember } from '../../src/membership/swim/ring.ts'
-import { BEARABLE_FAULTS, compareWithRelease } from './beside-release.ts'
+import { BEARABLE_FAULTS, compareLines } from './lines-on-off.ts'
 import { GOOD_NETWORK } from './network.ts'
 import { settledCluster } from './settled.ts'
 
-const SEEDS = process.env.SIM === 'all' ? 200 : 15
+const SEEDS = process.env.SIM === 'all' ? 200 : 3
 
 for (const [name, fault] of Object.entries(BEARABLE_FAULTS))
-  test(`${name}: no more false deaths than with 0.4.0, and about the same failover`, () => {
-    const { today, release } = compareWithRelease(fault, SEEDS)
-    const figures = JSON.stringify({ today, release })
-    assert.ok(today.falseDeaths <= release.falseDeaths, figures)
-    assert.ok(today.medianMs <= 1.15 * release.medianMs, figures)
+  test(`${name}: no more false deaths than without lines, and about the same failover`, () => {
+    const { on, off } = compareLines(fault, SEEDS)
+    const figures = JSON.stringify({ on, off })
+    assert.ok(on.falseDeaths <= off.falseDeaths, figures)
+    assert.ok(on.medianMs <= 1.15 * off.medianMs, figures)
   })
 
 function ringOfOwners(size: number) {

@@ -7,7 +7,7 @@ import { sameEndpoint } from '../../src/membership/wire/endpoint.ts'
 import type { Cluster, SimMember } from './cluster.ts'
 import { settledCluster } from './settled.ts'
 
-const SEEDS = process.env.SIM === 'all' ? 20 : 4
+const SEEDS = process.env.SIM === 'all' ? 20 : 1
 
 const RETURNS = {
   'after a pause': (cluster: Cluster, member: SimMember, awayMs: number) => {

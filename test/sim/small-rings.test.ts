@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { checkScenario } from './invariants.ts'
 import { scenarioOf } from './scenario.ts'
 
-const SEEDS = process.env.SIM === 'all' ? 2_000 : 150
+const SEEDS = process.env.SIM === 'all' ? 2_000 : 40
 
 test(`${SEEDS} small rings agree once all is quiet, and accuse no member that answers`, () => {
   const failed: string[] = []

@@ -13,8 +13,8 @@ import {
 } from './troubles.ts'
 
 const IS_LONG = process.env.SIM === 'all'
-const MINUTES = IS_LONG ? 60 : 3
-const DEATHS_EACH = IS_LONG ? 100 : 8
+const MINUTES = IS_LONG ? 60 : 1
+const DEATHS_EACH = IS_LONG ? 100 : 4
 const SIZES = [3, 5, 10]
 
 for (const trouble of TROUBLES)
@@ -26,7 +26,7 @@ for (const trouble of TROUBLES)
 
 for (const trouble of TROUBLES)
   test(`${trouble.name}, and machines die: no healthy node is removed`, () => {
-    for (let seed = 1; seed <= (IS_LONG ? 100 : 2); seed++)
+    for (let seed = 1; seed <= (IS_LONG ? 100 : 1); seed++)
       assert.equal(removalsBesideDeaths(trouble, { size: 10, seed }), 0, `seed ${seed}`)
   })
 
@@ -59,7 +59,7 @@ for (const [size, addresses, meanMax, max] of [
   [30, 20, 350, 2_500],
 ] as const)
   test(`${size} nodes, ${addresses} addresses: a third of the nodes dies, and is replaced within ${max} ms`, () => {
-    const seeds = Array.from({ length: 20 }, (_, at) => at + 1)
+    const seeds = Array.from({ length: IS_LONG ? 20 : 3 }, (_, at) => at + 1)
     const times = seeds.flatMap((seed) => rackLossMs({ size, addresses, seed }))
     const mean = times.reduce((sum, ms) => sum + ms) / times.length
     const [usual, most] = [median(times), Math.max(...times)]

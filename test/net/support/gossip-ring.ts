@@ -11,20 +11,20 @@ import { BUNDLE_OPTIONS } from '../../../tools/images/build.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { buildGoMember } from '../../membership-go/build.ts'
-import { RELEASES, unpackRelease } from '../../support/repository/release.ts'
+import { type LAST_RELEASE, unpackLastRelease } from '../../support/repository/release.ts'
 import { ROOT } from '../../support/repository/source.ts'
 import { nodeAsShipped } from '../../support/site/component-process.ts'
 import { buildSite } from '../../support/site/site.ts'
 
 /** `memberlist` is the library that MetalLB's speakers use. */
-export type MemberKind = 'today' | '0.4.0' | 'memberlist'
+export type MemberKind = 'today' | typeof LAST_RELEASE | 'memberlist'
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw'
 
 /** Returns the path of bench/gossip-member.ts as a bundle. */
-export async function buildGossipMember(dir: string, kind: 'today' | '0.4.0') {
+export async function buildGossipMember(dir: string, kind: 'today' | typeof LAST_RELEASE) {
   const root = kind === 'today' ? ROOT : join(dir, kind)
-  if (kind !== 'today') await unpackRelease(RELEASES[kind], root)
+  if (kind !== 'today') await unpackLastRelease(root)
   const outfile = join(dir, `built-${kind}/member.mjs`)
   const entryPoints = [join(root, 'bench/gossip-member.ts')]
   await build({ ...BUNDLE_OPTIONS, entryPoints, outfile, external: ['koffi'] })

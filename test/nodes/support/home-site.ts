@@ -1,15 +1,14 @@
-// A cluster at home: its nodes and a client get their IPv6 prefix from the router's advertisements. It begins with release 0.4.0, and with
-// two Services that use no later feature.
+// A cluster at home: its nodes and a client get their IPv6 prefix from the router's advertisements. It begins with the last release,
+// and with two Services that use none of the features for small clusters.
 import assert from 'node:assert/strict'
 import { eventually } from '../../support/harness/eventually.ts'
 import { read } from '../../support/repository/source.ts'
 import { type Cluster, openCluster } from './cluster.ts'
 import { addressesOf, NODES, type NodeName, ROUTER } from './network.ts'
-import { buildRelease, withHandover } from './released-manifests.ts'
+import { buildLastRelease, RELEASED_IMAGES, withHandover } from './released-manifests.ts'
 import { OWN } from './speakers.ts'
 import { echoServer } from './talker.ts'
 
-const TAG = 'release-0.4.0'
 export const PLAIN = { onLan: '192.0.2.64', routed: '198.51.100.1' }
 
 export const objectText = (kind: string, name: string, spec: object): string => {
@@ -66,10 +65,9 @@ export interface HomeSite extends AsyncDisposable {
 }
 
 export async function openHomeSite(): Promise<HomeSite> {
-  const oldManifest = await buildRelease('0.4.0', TAG)
+  const oldManifest = await buildLastRelease()
   await using stack = new AsyncDisposableStack()
-  const earlier = { ferrule: `ferrule:${TAG}`, frr: `ferrule-frr:${TAG}` }
-  const cluster = stack.use(await openCluster({ earlier }))
+  const cluster = stack.use(await openCluster({ earlier: RELEASED_IMAGES }))
   const { server, router, neighbor, nodes, images } = cluster
   for (const netns of [neighbor, ...NODES.map((name) => nodes[name].netns)]) {
     await netns.sysctl({ 'ipv6/conf/eth0/accept_ra': 2, 'ipv6/conf/eth0/accept_ra_defrtr': 0 })

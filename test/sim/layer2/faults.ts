@@ -1,6 +1,6 @@
 // The faults that a seed can draw. Each returns the function that ends it, unless it ends by itself.
 import { ForeignMachine } from './lan.ts'
-import type { SimNode } from './node.ts'
+import type { SimNode, SpeakerVersion } from './node.ts'
 import type { Site } from './site.ts'
 
 type Fault = (site: Site, node: SimNode) => (() => void) | undefined
@@ -125,7 +125,7 @@ export const FAULTS = {
   },
   secondCluster(site) {
     if (site.second) return undefined
-    const versions = Array.from({ length: site.random.whole(1, 2) }, () => site.options.version)
+    const versions = Array<SpeakerVersion>(site.random.whole(1, 2)).fill('today')
     const second = site.startCluster('t', versions)
     site.second = second
     for (const address of [...site.cluster.objects.services.keys()].slice(0, 4))

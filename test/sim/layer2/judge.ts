@@ -125,10 +125,10 @@ export class Judge {
 
   /** Each conflict names the other side as what it is, and both of two clusters have one. */
   #checkReports(address: string): Omit<Violation, 'address'> | undefined {
-    const { nodes, second, cluster, options, machines } = this.#site
+    const { nodes, second, cluster, machines } = this.#site
     const conflictsOf = (node: SimNode) =>
       node.state?.conflicts.filter((conflict) => conflict.address === address) ?? []
-    const judged = nodes.filter((node) => node.version === options.version && node.isRunning)
+    const judged = nodes.filter((node) => node.version !== 'metallb' && node.isRunning)
     for (const node of judged) {
       for (const { mac, isSpeaker, cause } of conflictsOf(node)) {
         const other = nodes.find((some) => macText(some.mac) === mac)
@@ -150,13 +150,13 @@ export class Judge {
   }
 
   #checkStatus(address: string): Omit<Violation, 'address'> | undefined {
-    const { nodes, lan, options } = this.#site
+    const { nodes, lan } = this.#site
     // The answer of a switch does not show which nodes answer.
     if (lan.suppresses !== 'none') return undefined
     const wrong = nodes.find(({ name, mac, version, isRunning, reachesApi, cluster }) => {
       const hasStatus = cluster.objects.holders.get(serviceKeyOf(address))?.has(name) === true
       const answers = this.#asker.answers.get(address)!.has(mac)
-      return version === options.version && isRunning && reachesApi && hasStatus !== answers
+      return version !== 'metallb' && isRunning && reachesApi && hasStatus !== answers
     })
     return wrong && { rule: 'status', seen: `the status of ${wrong.name} contradicts the wire` }
   }

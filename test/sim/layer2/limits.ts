@@ -1,10 +1,10 @@
-// The cases in which a rule does not hold: no speaker knows enough, or the machine at fault is not today's Ferrule.
-// docs/design.md#limits-of-the-rules names them. The judge counts each use, so that none can grow unnoticed.
+// The cases in which a rule does not hold: no speaker knows enough, or the machine at fault is not Ferrule.
+// docs/design.md#limits-of-the-rules names them. The judge counts each use, and layer2.test.ts pins each count.
 import type { Mac } from '../../../src/l2/wire/bytes.ts'
 import type { SimNode } from './node.ts'
 import type { Site } from './site.ts'
 
-/** With only these faults, the rules hold beside MetalLB and 0.4.0, too. */
+/** With only these faults, the rules hold beside MetalLB, too. */
 const EVERYDAY = /restart|crash|movingPods|newService/
 const WITH_TWO_OWNERS = /Gossip|twoKeys|secondCluster|Api/
 const OF_THE_RING = /Gossip|twoKeys|Node|Cable|pause|busy|crash/
@@ -65,7 +65,7 @@ export class Limits {
     return (
       this.#ofStrangers(address, view) ??
       this.#ofKnowledge(address) ??
-      this.#ofOtherVersions(address, view)
+      this.#ofMetalLb(address, view)
     )
   }
 
@@ -109,23 +109,25 @@ export class Limits {
     return hasGhost && isSlow ? 'the gossip is slow after several faults' : undefined
   }
 
-  #ofOtherVersions(address: string, { cached, answers }: ClientsView): string | undefined {
-    const { cluster, options, faults } = this.#site
-    const old = cluster.nodes.find(({ version }) => version !== options.version)
-    if (!old || faults.every((name) => EVERYDAY.test(name))) return undefined
+  #ofMetalLb(address: string, { cached, answers }: ClientsView): string | undefined {
+    const { cluster, faults } = this.#site
+    const metalLb = cluster.nodes.find(({ version }) => version === 'metallb')
+    if (!metalLb || faults.every((name) => EVERYDAY.test(name))) return undefined
     const lacksApi = cluster.nodes.some((node) => works(node) && !node.reachesApi)
     const { isLocal, pods } = cluster.objects.services.get(address)!
     const hasOnlyPod =
       isLocal &&
-      cluster.nodes.every((node) => (works(node) && pods.includes(node.name)) === (node === old))
+      cluster.nodes.every(
+        (node) => (works(node) && pods.includes(node.name)) === (node === metalLb),
+      )
     const isInvolved =
       hasOnlyPod ||
-      (cached === old.mac && old.isRunning) ||
-      answers.has(old.mac) ||
-      old.answersFor(address) ||
+      (cached === metalLb.mac && metalLb.isRunning) ||
+      answers.has(metalLb.mac) ||
+      metalLb.answersFor(address) ||
       this.#hasStranger(address) ||
       lacksApi
-    return isInvolved ? `a speaker of ${old.version} takes part` : undefined
+    return isInvolved ? 'a speaker of MetalLB takes part' : undefined
   }
 
   #hasStranger(address: string): boolean {

@@ -13,11 +13,14 @@ import type { TakeoversOptions } from '../../../src/speaker/layer2/takeovers.ts'
 import { Loop } from '../../../src/tasks/loop.ts'
 import { NAMESPACE, PLAN_FLAGS } from '../../support/objects/build.ts'
 import { elect } from '../../support/objects/hash-election.ts'
+import { LAST_RELEASE } from '../../support/repository/release.ts'
 import type { ObjectsCopy, SimCluster } from './cluster.ts'
 import { isArpRequest, readMessage } from './frames.ts'
 import { Host, notePromise } from './host.ts'
 import type { Lan } from './lan.ts'
-import { PRODUCTS, type Product } from './product.ts'
+import { loadLastRelease, type Product, TODAY } from './product.ts'
+
+const PRODUCTS = { today: TODAY, [LAST_RELEASE]: await loadLastRelease() }
 
 export type SpeakerVersion = keyof typeof PRODUCTS | 'metallb'
 
@@ -202,14 +205,13 @@ export class SimNode extends Host {
       removeRivals: async (_, { node, services }) =>
         this.cluster.removeStatuses((claim) => claim.node !== node && services.has(claim.service)),
     }
-    // Released speakers call the source itself.
-    return Object.assign({ writes }, { settled: writes.flush, removeRivals: writes.removeRivals })
+    return { writes }
   }
 
   /** It answers for the addresses that the hash gives it. After each change, it announces them for five seconds. */
   async #metalLb() {
     const { name, lan, mac: from } = this
-    const members = await PRODUCTS['0.4.0'].openMembers({
+    const members = await TODAY.openMembers({
       name,
       bindAddress: this.ip,
       port: 7946,

@@ -1,11 +1,13 @@
 // Plays drawn faults on a LAN, and judges them.
 //
-//   node test/sim/layer2/play.ts SEED [VERSION]         prints one run frame by frame
-//   node test/sim/layer2/play.ts FIRST-LAST [VERSION]   prints each violation, and in how many runs each limit applied
+//   node test/sim/layer2/play.ts SEED [ROW]         prints one run frame by frame
+//   node test/sim/layer2/play.ts FIRST-LAST [ROW]   prints each violation, and in how many runs each limit applied
+//
+// ROW turns off a row of the speakers' decision (rows.ts).
 import { FAULTS, type FaultName } from './faults.ts'
 import { runUntil } from './host.ts'
 import { GRACE_MS, Judge, LOOK_MS } from './judge.ts'
-import type { SpeakerVersion } from './node.ts'
+import { type DecisionRow, turnOffRow } from './rows.ts'
 import { Site, type SiteOptions } from './site.ts'
 
 const NAMES = [...Object.keys(FAULTS), 'movingPods', 'movingPods', 'briefMove'] as FaultName[]
@@ -15,6 +17,7 @@ const START_MS = 6_000
 const WATCH_MS = { usual: 2_000, long: 65_000 }
 
 export async function play(options: SiteOptions) {
+  turnOffRow(options.without)
   const site = new Site(options)
   const judge = new Judge(site)
   const { random, lan, faults: drawn } = site
@@ -61,11 +64,11 @@ export async function play(options: SiteOptions) {
 
 if (import.meta.main) {
   const [first = 1, last = first] = process.argv[2]!.split('-').map(Number)
-  const version = (process.argv[3] ?? 'today') as SpeakerVersion
+  const without = process.argv[3] as DecisionRow | undefined
   const sums: Record<string, number> = { violations: 0 }
   for (let seed = first; seed <= last; seed++) {
     const trace = first === last ? console.log : undefined
-    const { violation, counts, drawn } = await play({ seed, version, trace })
+    const { violation, counts, drawn } = await play({ seed, without, trace })
     for (const name of counts.keys()) sums[name] = (sums[name] ?? 0) + 1
     if (!violation) continue
     sums.violations!++

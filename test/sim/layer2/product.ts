@@ -1,14 +1,17 @@
-// Loads layer 2 of today's sources and of release 0.4.0, with stand-ins.ts in place of the files that call the kernel.
+// Loads layer 2 of today's sources and of the last release, with stand-ins.ts in place of the files that call the kernel.
 // Everything else is the product: the gossip, the election, both threads of the responder, and the bytes of its frames.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { registerHooks } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { RELEASES, unpackRelease } from '../../support/repository/release.ts'
+import { pathToFileURL } from 'node:url'
+import { unpackLastRelease } from '../../support/repository/release.ts'
 import { ROOT } from '../../support/repository/source.ts'
+import { withSwitchableRows } from './rows.ts'
 
 const STAND_INS = new URL('./stand-ins.ts', import.meta.url).href
+const DECIDE = pathToFileURL(join(ROOT, 'src/l2/disputes/decide.ts')).href
 
 /** By importing file: the imports that stand-ins.ts replaces. */
 const REPLACED: Readonly<Record<string, RegExp>> = {
@@ -45,6 +48,7 @@ registerHooks({
     next(REPLACED[fileOf(context.parentURL)]?.test(specifier) ? STAND_INS : specifier, context),
   load(url, context, next) {
     const loaded = next(url, context)
+    if (url === DECIDE) return { ...loaded, source: withSwitchableRows(String(loaded.source)) }
     const edit = EDITS[fileOf(url)]
     if (!edit) return loaded
     assert.match(String(loaded.source), edit[0])
@@ -71,19 +75,17 @@ async function load(root: string): Promise<Product> {
   return Object.assign({}, ...modules)
 }
 
-async function loadRelease(commit: string): Promise<Product> {
+export async function loadLastRelease(): Promise<Product> {
   const dir = mkdtempSync(join(tmpdir(), 'ferrule-release-'))
   try {
-    await unpackRelease(commit, join(dir, 'tree'))
+    await unpackLastRelease(join(dir, 'tree'))
     return await load(join(dir, 'tree'))
   } finally {
     rmSync(dir, { recursive: true })
   }
 }
 
-const today = await load(ROOT)
+export const TODAY: Product = await load(ROOT)
 for (const file of Object.keys(EDITS)) {
-  assert.ok(edited.has(file), `${file} was imported before its edit. Take it from PRODUCTS.`)
+  assert.ok(edited.has(file), `${file} was imported before its edit. Take it from TODAY.`)
 }
-
-export const PRODUCTS = { today, '0.4.0': await loadRelease(RELEASES['0.4.0']) }

@@ -5,7 +5,7 @@ import type { Mac } from '../../../src/l2/wire/bytes.ts'
 import { address } from '../../../src/net/address.ts'
 import { Host } from './host.ts'
 import { Client, type Lan } from './lan.ts'
-import { PRODUCTS } from './product.ts'
+import { TODAY } from './product.ts'
 
 export interface NodeFacts extends Partial<WorkerSettings> {
   readonly id: number
@@ -21,7 +21,7 @@ export class LanNode extends Host {
   /** The conflicts that users of this node see. */
   readonly news: string[] = []
   readonly conflicts: L2Conflict[] = []
-  readonly counters = new PRODUCTS.today.FrameCounters()
+  readonly counters = new TODAY.FrameCounters()
   silent: readonly string[] = []
   splits = 0
   readonly #order: (order: WorkerOrder) => void
@@ -31,7 +31,7 @@ export class LanNode extends Host {
     this.rank = rank
     const all = { counters: this.counters.shared, excluded: [], ...settings } as WorkerSettings
     const worker = this.worker.run(
-      () => new PRODUCTS.today.Layer2Worker(all, (report) => this.#note(report)),
+      () => new TODAY.Layer2Worker(all, (report) => this.#note(report)),
     )
     this.#order = (order) => this.worker.run(() => worker.handle(order))
     this.#order({ kind: 'cluster', cluster: { mark: cluster, nodeAddresses: [] } })

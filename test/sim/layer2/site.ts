@@ -1,20 +1,22 @@
 // One LAN as a seed draws it: a cluster with its Services, and whatever the faults add.
 import { OWNERSHIP_MODES } from '../../../src/reconciler/speaker/election/l2-world.ts'
+import { LAST_RELEASE } from '../../support/repository/release.ts'
 import { type Random, seededRandom } from '../random.ts'
 import { SimCluster } from './cluster.ts'
 import { type ForeignMachine, Lan } from './lan.ts'
 import type { SimNode, SpeakerVersion } from './node.ts'
+import type { DecisionRow } from './rows.ts'
 
 export interface SiteOptions {
   readonly seed: number
-  /** The version that the rules judge. */
-  readonly version: SpeakerVersion
+  /** Today's speakers run without this row of their decision. */
+  readonly without?: DecisionRow | undefined
   readonly trace?: ((line: string) => void) | undefined
 }
 
 export class Site {
   readonly options: SiteOptions
-  /** The speakers draw from the LAN's numbers, so that every version meets the same faults. */
+  /** The speakers draw from the LAN's numbers, so that a broken product meets the same faults. */
   readonly random: Random
   /** The names of all faults so far. */
   readonly faults: string[] = []
@@ -37,8 +39,8 @@ export class Site {
     this.lan = new Lan(seededRandom(~options.seed))
     if (random.chance(0.15)) this.lan.suppresses = random.oneOf(['broadcasts', 'all'] as const)
     else this.lan.stripsPadding = random.chance(0.08)
-    const versions = Array.from({ length: random.oneOf([2, 3, 3, 3, 4, 5]) }, () => options.version)
-    if (random.chance(0.25)) versions[0] = random.oneOf(['0.4.0', 'metallb'] as const)
+    const versions = Array<SpeakerVersion>(random.oneOf([2, 3, 3, 3, 4, 5])).fill('today')
+    if (random.chance(0.25)) versions[0] = random.oneOf([LAST_RELEASE, 'metallb'] as const)
     this.note(`switch: answers ${this.lan.suppresses}, strips padding: ${this.lan.stripsPadding}`)
     this.cluster = this.startCluster('n', versions)
     for (let i = 0; i < 4; i++) this.createService(this.freeAddress())

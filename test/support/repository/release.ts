@@ -1,4 +1,4 @@
-// Earlier releases, from the history of this repository.
+// The last release and other earlier commits, from the history of this repository.
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -6,20 +6,15 @@ import { holdLock } from '../../../tools/lab/process.ts'
 import { cacheDir } from '../../../tools/setup/cache-dir.ts'
 import { ROOT } from './source.ts'
 
-/** The commit of each release. */
-export const RELEASES = {
-  '0.1.0': '3bcbcae',
-  '0.2.0': 'c990f48',
-  '0.3.0': 'bb729c00',
-  '0.4.0': 'b3aee55f',
-  '0.5.0': 'b80f22fb',
-} as const
+/** The only release whose programs must run beside those of this checkout. */
+export const LAST_RELEASE = '0.5.0'
+const LAST_RELEASE_COMMIT = 'b80f22fb'
 
 /** Returns its entry point. */
-export async function unpackRelease(commit: string, dir: string): Promise<string> {
+export async function unpackLastRelease(dir: string): Promise<string> {
   mkdirSync(dir)
-  await unpackCommit(commit, dir)
-  symlinkSync(await installPackagesOf(commit), join(dir, 'node_modules'))
+  await unpackCommit(LAST_RELEASE_COMMIT, dir)
+  symlinkSync(await installPackagesOf(LAST_RELEASE_COMMIT), join(dir, 'node_modules'))
   return join(dir, 'src/main.ts')
 }
 

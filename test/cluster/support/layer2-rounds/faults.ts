@@ -5,13 +5,12 @@ import type { Netns } from '../../../../tools/lab/netns.ts'
 import { kill } from '../../../../tools/lab/process.ts'
 import type { Random } from '../../../sim/random.ts'
 import { temporaryFolder } from '../../../support/harness/folder.ts'
-import { RELEASES, unpackRelease } from '../../../support/repository/release.ts'
+import { unpackLastRelease } from '../../../support/repository/release.ts'
 import type { CapturedFrame } from '../frame-capture.ts'
 import { NAMES, type NodeName } from '../objects.ts'
 import { isSharer } from './features.ts'
 import { POOL_FAULTS } from './pool-faults.ts'
 import { LIMIT_MS, REACTION_MS, type Round, type RoundFault } from './round.ts'
-import { ANSWER_PING } from './site.ts'
 import { STRANGER_FAULTS } from './strangers.ts'
 
 /** A watch notices dropped packets so late. After an outage, it waits about as long before it tries again. */
@@ -30,7 +29,7 @@ const FAULTS: readonly RoundFault[] = [
   { name: 'a node loses the API server by drop', play: (round) => loseApiServer(round, 'drop') },
   { name: 'all nodes lose the API server', play: loseApiServerEverywhere },
   { name: 'another speaker claims briefly', play: claimBriefly },
-  { name: 'a speaker runs 0.4.0', play: mixReleases },
+  { name: 'a speaker runs the last release', play: mixReleases },
   { name: 'the Pods of sharers part and meet', play: partSharers },
   ...STRANGER_FAULTS,
   ...POOL_FAULTS,
@@ -159,14 +158,10 @@ async function mixReleases(round: Round): Promise<void> {
   const node = round.drawOwner()
   const { speaker } = round.site.cluster.node(node)
   using folder = temporaryFolder()
-  const released = await unpackRelease(RELEASES['0.4.0'], folder.path('release'))
+  const released = await unpackLastRelease(folder.path('release'))
   await speaker.kill('SIGTERM')
   const loaded = await speaker.tells(/"level"/)
-  // The release rejects `--answer-ping`.
-  speaker.setFlags(...round.site.flags)
   await speaker.start(released)
-  round.released = node
-  round.disputed = round.site.services.values().find(isSharer)!.addresses
   try {
     // The release runs from its sources, which load much more slowly than a bundle.
     await loaded.line()
@@ -176,8 +171,6 @@ async function mixReleases(round: Round): Promise<void> {
     await restart(round, round.random.oneOf(['SIGKILL', 'SIGTERM']), round.drawOther(node))
   } finally {
     await speaker.kill('SIGTERM')
-    round.released = undefined
-    speaker.setFlags(...round.site.flags, ANSWER_PING)
     await speaker.start()
   }
   await round.expectBack([node], { unnoticedMs: START_MS })

@@ -74,8 +74,6 @@ export class Round {
   readonly random: Random
   readonly notes: string[] = []
   readonly figures: Figure[] = []
-  /** This node runs 0.4.0, in all phases. */
-  released: NodeName | undefined
   /** Several nodes are rightly elected for these addresses during a part of the round. */
   disputed: readonly string[] = []
   readonly #name: string
@@ -142,7 +140,7 @@ export class Round {
     const limit = LIMIT_MS + (phase.unnoticedMs ?? 0)
     this.notes.push(`${when}: ${seconds(value)}`)
     this.figures.push({ what: `${this.#name}, ${when}: right cache`, value, limit, unit: 'ms' })
-    const pinged = pingedAddresses(this.#sighting!, { ...phase, released: this.released })
+    const pinged = pingedAddresses(this.#sighting!, phase)
     await eventually(async () => {
       const silent = await this.site.withoutEcho(pinged)
       assert.ok(silent.length === 0, `${when}: ${silent.join(', ')}: no answer to ping`)
@@ -218,10 +216,7 @@ export class Round {
   async #look(situation: Situation): Promise<Violation[]> {
     const sighting = await this.site.look(situation.withdrawn)
     this.#sighting = sighting
-    return violationsIn([...this.site.services], sighting, {
-      ...situation,
-      released: this.released,
-    })
+    return violationsIn([...this.site.services], sighting, situation)
   }
 }
 

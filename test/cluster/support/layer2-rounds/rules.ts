@@ -1,6 +1,6 @@
 // Pure. Judges one look at the LAN: which machines may have each address under a fault, and what contradicts that.
 import { NAMES, type NodeName } from '../objects.ts'
-import { isSharer, type PoolField } from './features.ts'
+import type { PoolField } from './features.ts'
 import type { RoundService, Sighting } from './site.ts'
 
 export interface Situation {
@@ -18,8 +18,6 @@ export interface Situation {
   readonly intruder?: string
   /** The other speakers take this node for dead, although it works. */
   readonly unheard?: NodeName
-  /** This node runs 0.4.0. */
-  readonly released?: NodeName | undefined
   /** The pools lack these fields. */
   readonly without?: readonly PoolField[]
   /** No machine may answer for these addresses. */
@@ -45,25 +43,18 @@ const serves = (node: string, { policy, pod }: RoundService) => policy === 'Clus
 
 /** `sharers` are all Services of one address, the oldest first. Most addresses have one. */
 function machinesFor(sharers: readonly RoundService[], situation: Situation): readonly string[] {
-  const { down, cutOff = [], changed, keepers, released, unheard } = situation
+  const { down, cutOff = [], changed, keepers, unheard } = situation
   const keeper = keepers?.get(sharers[0]!)
   if (keeper) return [keeper]
-  const isUnknownToRelease = ['nodeNetwork', 'extraClasses'].includes(sharers[0]!.needs ?? '')
   const servedBy = (node: NodeName) => sharers.filter((service) => serves(node, service))
-  const running = NAMES.filter(
-    (node) => node !== down && !(isUnknownToRelease && node === released),
-  )
-  let able = running.filter((node) => servedBy(node).length > 0)
+  let able = NAMES.filter((node) => node !== down && servedBy(node).length > 0)
   // The larger ring does not count the Pods on a node that seems dead, and wins the dispute with that node.
   if (sharers.length > 1) able = able.filter((node) => node !== unheard)
-  // Beside 0.4.0, each Service elects a node of its own.
-  if (!released) {
-    const most = Math.max(...able.map((node) => servedBy(node).length))
-    able = able.filter((node) => servedBy(node).length === most)
-    for (const service of sharers) {
-      if (able.some((node) => serves(node, service)))
-        able = able.filter((node) => serves(node, service))
-    }
+  const most = Math.max(...able.map((node) => servedBy(node).length))
+  able = able.filter((node) => servedBy(node).length === most)
+  for (const service of sharers) {
+    if (able.some((node) => serves(node, service)))
+      able = able.filter((node) => serves(node, service))
   }
   const informed = able.filter((node) => !cutOff.includes(node))
   if (informed.length > 0) return informed
@@ -104,7 +95,7 @@ function violationsOf(
   sighting: Sighting,
   situation: Situation,
 ): Violation[] {
-  const { down, cutOff = [], unaware, intruder, released } = situation
+  const { down, cutOff = [], unaware, intruder } = situation
   const writers = NAMES.filter((node) => ![down, unaware, ...cutOff].includes(node))
   const withStatus = writers.filter((name) =>
     sighting.statuses.some(
@@ -116,7 +107,6 @@ function violationsOf(
     return [
       { of: 'status', text: `${service.name} is not served, and [${withStatus}] have a status` },
     ]
-  const electsAlone = released !== undefined && isSharer(service)
   const violations: Violation[] = []
   for (const address of addresses) {
     const add = (of: Violation['of'], text: string) =>
@@ -124,33 +114,23 @@ function violationsOf(
     const sharers = all.filter((some) => servedAddresses(some, situation).includes(address))
     const right = machinesFor(sharers, situation)
     const answering = sighting.answering.get(address)!.filter((machine) => machine !== intruder)
-    // 0.4.0 keeps its status while it stays silent for the node of another sharer.
-    const isActive = (node: NodeName) =>
-      answering.includes(node) || (electsAlone && node === released)
     const due = writers.filter(
-      (node) => isActive(node) && (sharers.length === 1 || serves(node, service)),
+      (node) => answering.includes(node) && (sharers.length === 1 || serves(node, service)),
     )
-    // A node may answer for the sake of another Service, while this one has elected a different node.
-    const isStatusRight =
-      electsAlone && service.policy === 'Cluster'
-        ? withStatus.length <= 1 && withStatus.every((node) => due.includes(node))
-        : withStatus.join() === due.join()
-    if (!isStatusRight) add('status', `[${withStatus}] have a status, and [${answering}] answer`)
+    if (withStatus.join() !== due.join())
+      add('status', `[${withStatus}] have a status, and [${answering}] answer`)
     if (right.length === 0) continue
     const cached = sighting.cached.get(address) ?? 'no entry'
     if (!right.includes(cached)) add('cache', `the client has ${cached}, not one of [${right}]`)
-    else if (electsAlone && !answering.includes(cached))
-      add('cache', `the client has ${cached}, and [${answering}] answer`)
-    const isCountRight = electsAlone ? answering.length > 0 : answering.length === 1
-    if (!isCountRight || !answering.every((machine) => right.includes(machine)))
+    if (answering.length !== 1 || !right.includes(answering[0]!))
       add('answer', `[${answering}] answer, not one of [${right}]`)
   }
   return violations
 }
 
-/** The addresses that must answer ping: only working speakers with `--answer-ping` answer requests for them. */
-export function pingedAddresses({ answering }: Sighting, { down, released }: Situation): string[] {
-  const nodes: readonly string[] = NAMES.filter((node) => node !== down && node !== released)
+/** The addresses that must answer ping: only working speakers answer requests for them. */
+export function pingedAddresses({ answering }: Sighting, { down }: Situation): string[] {
+  const nodes: readonly string[] = NAMES.filter((node) => node !== down)
   return [...answering].flatMap(([address, machines]) =>
     machines.length > 0 && machines.every((machine) => nodes.includes(machine)) ? address : [],
   )

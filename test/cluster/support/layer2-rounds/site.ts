@@ -29,7 +29,6 @@ const GONE_MAC = macOf('gone', 'eth0')
 /** No event shows that a machine stays silent. A late answer only makes the caller look again. */
 const LISTEN_MS = 400
 const POOL_SIZE = 62
-export const ANSWER_PING = '--answer-ping'
 
 export type PrefixState = 'preferred' | 'deprecated' | 'gone'
 
@@ -65,8 +64,7 @@ export const roundServiceText = (
 
 export async function openRoundSite(ownership: string): Promise<RoundSite> {
   await using stack = new AsyncDisposableStack()
-  const flags = [`--l2-ownership=${ownership}`, '--layer2-only']
-  const speakerFlags = [...flags, ANSWER_PING]
+  const speakerFlags = [`--l2-ownership=${ownership}`, '--layer2-only', '--answer-ping']
   const cluster = stack.use(await openLayer2Cluster({ speakerFlags, everyMs: 1_000 }))
   for (const { name, netns } of cluster.nodes)
     await netns.addAddresses('eth0', [`${ipv6Of(name)}/64`])
@@ -83,7 +81,7 @@ export async function openRoundSite(ownership: string): Promise<RoundSite> {
   for (const { name, netns } of cluster.nodes) await netns.ip(prefixLine(name, 1, 'preferred'))
   await cluster.apply(featurePoolsText())
   stack.move()
-  return new RoundSite({ cluster, client, stranger, capture, flags })
+  return new RoundSite({ cluster, client, stranger, capture })
 }
 
 function prefixLine(node: NodeName, prefix: number, state: PrefixState): string {
@@ -92,7 +90,7 @@ function prefixLine(node: NodeName, prefix: number, state: PrefixState): string 
   return `address replace ${address} dev eth0 nodad preferred_lft ${state === 'preferred' ? 'forever' : 0}`
 }
 
-type Machines = Pick<RoundSite, 'cluster' | 'client' | 'stranger' | 'capture' | 'flags'>
+type Machines = Pick<RoundSite, 'cluster' | 'client' | 'stranger' | 'capture'>
 
 export class RoundSite implements AsyncDisposable {
   readonly cluster: Layer2Cluster
@@ -100,19 +98,16 @@ export class RoundSite implements AsyncDisposable {
   readonly stranger: Netns
   /** At the switch, so it also has the frames from one speaker to another. */
   readonly capture: FrameCapture
-  /** Those flags of the speakers that 0.4.0 knows, too. */
-  readonly flags: readonly string[]
   readonly services = new Set<RoundService>()
   /** The number of the provider's present prefix. */
   prefix = 1
   #planned = 0
 
-  constructor({ cluster, client, stranger, capture, flags }: Machines) {
+  constructor({ cluster, client, stranger, capture }: Machines) {
     this.cluster = cluster
     this.client = client
     this.stranger = stranger
     this.capture = capture
-    this.flags = flags
   }
 
   /** Creates the Services that outlive a round, unless they exist. */

@@ -1,13 +1,9 @@
-// `node test/sim/beside-release.ts [SEEDS] [PART OF A NAME]` prints the failover and the false deaths of today's gossip beside those of 0.4.0,
-// which has only heartbeats. Both get the same faults, which begin suddenly in a sound ring.
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+// `node test/sim/lines-on-off.ts [SEEDS] [PART OF A NAME]` prints the failover and the false deaths of the gossip with lines, and
+// with heartbeats alone. Both get the same faults, which begin suddenly in a sound ring.
 import { median } from '../../bench/measure.ts'
 import { isMember } from '../../src/membership/swim/ring.ts'
 import { LAN_TIMING } from '../../src/membership/swim/timing.ts'
-import { RELEASES, unpackRelease } from '../support/repository/release.ts'
-import type { Cluster, GossipProtocol } from './cluster.ts'
+import type { Cluster } from './cluster.ts'
 import { GOOD_NETWORK } from './network.ts'
 import { type Random, seededRandom } from './random.ts'
 import { settledCluster } from './settled.ts'
@@ -17,7 +13,7 @@ const VIP_TIMING = { ...LAN_TIMING, hasFixedPatience: true } as const
 
 interface RingFault {
   readonly size?: number
-  /** A third of the members is 0.4.0 in both runs, and about a quarter is MetalLB. */
+  /** A third of the members has no lines in both runs, and about a quarter is MetalLB. */
   readonly isMixed?: true
   /** The members are those of `ferrule vip`, and own no addresses. */
   readonly isVip?: true
@@ -57,7 +53,7 @@ function delay({ network }: Cluster) {
   return () => network.setConditions(GOOD_NETWORK)
 }
 
-/** In hundreds of runs, 0.4.0 has no false death with these. */
+/** In hundreds of runs, heartbeats alone cause no false death with these. */
 export const BEARABLE_FAULTS: Readonly<Record<string, RingFault>> = {
   'no loss': {},
   '5 % loss': losing(0.05),
@@ -66,7 +62,7 @@ export const BEARABLE_FAULTS: Readonly<Record<string, RingFault>> = {
   'a sudden delay of 100 ms each way': nowAndThen(2_000, delay),
   'processes starve up to 1.2 s': nowAndThen(1_200, starve),
   '30 members': { size: 30 },
-  'a ring with 0.4.0 and MetalLB': { size: 9, isMixed: true },
+  'a ring with MetalLB, and members without lines': { size: 9, isMixed: true },
   'ferrule vip': { isVip: true },
   'ferrule vip, 20 % loss': { ...losing(0.2), isVip: true },
   'ferrule vip, bursts of loss up to 500 ms': { ...nowAndThen(500, cut), isVip: true },
@@ -78,21 +74,8 @@ const HARSH_FAULTS = {
   'processes starve up to 2 s': nowAndThen(2_000, starve),
 }
 
-async function loadRelease(): Promise<GossipProtocol> {
-  const dir = mkdtempSync(join(tmpdir(), 'ferrule-release-'))
-  try {
-    await unpackRelease(RELEASES['0.4.0'], join(dir, 'tree'))
-    const load = (file: string) => import(join(dir, 'tree/src/membership/swim', file))
-    return { ...(await load('ring.ts')), ...(await load('swim.ts')) }
-  } finally {
-    rmSync(dir, { recursive: true })
-  }
-}
-
-const RELEASE = await loadRelease()
-
 /** After the fault, one machine dies. */
-function play({ size = 3, isMixed, isVip, begin }: RingFault, seed: number, isRelease: boolean) {
+function play({ size = 3, isMixed, isVip, begin }: RingFault, seed: number, hasLines: boolean) {
   const accused = new Set<string>()
   const cluster = settledCluster({
     size,
@@ -101,7 +84,7 @@ function play({ size = 3, isMixed, isVip, begin }: RingFault, seed: number, isRe
     ...(isVip && { timing: VIP_TIMING }),
     hasSkew: seed % 2 === 0,
     slow: isMixed ? 0.25 : 0,
-    releaseOf: (index) => (isRelease || (isMixed && index % 3 === 0) ? RELEASE : undefined),
+    keepsLines: (index) => hasLines && !(isMixed && index % 3 === 0),
     onEvent(_, event) {
       if (event.kind !== 'noted' || event.fact.what !== 'accused') return
       accused.add(`${event.fact.accusation.node} ${event.fact.accusation.incarnation}`)
@@ -121,22 +104,22 @@ function play({ size = 3, isMixed, isVip, begin }: RingFault, seed: number, isRe
   return { falseDeaths, ms: Math.round(clock.now - from) }
 }
 
-export function compareWithRelease(fault: RingFault, seeds: number) {
-  const summary = (isRelease: boolean) => {
-    const runs = Array.from({ length: seeds }, (_, at) => play(fault, at + 1, isRelease))
+export function compareLines(fault: RingFault, seeds: number) {
+  const summary = (hasLines: boolean) => {
+    const runs = Array.from({ length: seeds }, (_, at) => play(fault, at + 1, hasLines))
     const times = runs.map(({ ms }) => ms)
     const falseDeaths = runs.reduce((sum, run) => sum + run.falseDeaths, 0)
     return { medianMs: median(times), mostMs: Math.max(...times), falseDeaths }
   }
-  return { today: summary(false), release: summary(true) }
+  return { on: summary(true), off: summary(false) }
 }
 
 if (import.meta.main) {
-  console.log('| today / 0.4.0 | median, ms | highest, ms | false deaths |\n|---|--:|--:|--:|')
+  console.log('| lines on / off | median, ms | highest, ms | false deaths |\n|---|--:|--:|--:|')
   for (const [name, fault] of Object.entries({ ...BEARABLE_FAULTS, ...HARSH_FAULTS })) {
     if (!name.includes(process.argv[3] ?? '')) continue
-    const { today, release } = compareWithRelease(fault, Number(process.argv[2] ?? 200))
+    const { on, off } = compareLines(fault, Number(process.argv[2] ?? 200))
     const keys = ['medianMs', 'mostMs', 'falseDeaths'] as const
-    console.log(`| ${name} | ${keys.map((key) => `${today[key]} / ${release[key]}`).join(' | ')} |`)
+    console.log(`| ${name} | ${keys.map((key) => `${on[key]} / ${off[key]}`).join(' | ')} |`)
   }
 }

@@ -1,4 +1,0 @@
-// Drill: handover. Open connections from 0.3.0 to this checkout, and back.
-import { upgradedConnectionsSuite } from './support/upgraded-connections.ts'
-
-await upgradedConnectionsSuite('0.3.0')
