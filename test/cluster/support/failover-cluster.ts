@@ -1,6 +1,6 @@
 // A layer 2 cluster with three Services, of which one moves when n1 fails.
 
-import type { Layer2Cluster } from './layer2-cluster.ts'
+import type { Layer2Cluster, Layer2ClusterOptions } from './layer2-cluster.ts'
 import { openLayer2Cluster } from './layer2-cluster.ts'
 import { ElectedAddresses, layer2ServiceText } from './layer2-objects.ts'
 import { endpointsText, NAMES } from './objects.ts'
@@ -11,9 +11,11 @@ export const moving = addresses.take('n1', 'n2')
 /** Owned by n2 and n3, and by n2 alone while n3 is away. */
 export const unmoved = [addresses.take('n2', 'n3'), addresses.take('n3', 'n2')] as const
 
-export async function openFailoverCluster(): Promise<Layer2Cluster> {
+export async function openFailoverCluster(
+  options: Layer2ClusterOptions = {},
+): Promise<Layer2Cluster> {
   await using stack = new AsyncDisposableStack()
-  const cluster = stack.use(await openLayer2Cluster({ frr: ['n1', 'n2'] }))
+  const cluster = stack.use(await openLayer2Cluster({ frr: ['n1', 'n2'], ...options }))
   await serveAll(cluster)
   stack.move()
   return cluster
