@@ -16,13 +16,20 @@ import { Customer } from './support/customer.ts'
 import { FollowedPage } from './support/followed-page.ts'
 import { provideMetallbChart } from './support/metallb.ts'
 import { Migration, PAGE } from './support/migration.ts'
-import { NODES, type NodeName, numberOf, podSubnets, ROUTER } from './support/network.ts'
+import {
+  addressesOf,
+  NODES,
+  type NodeName,
+  numberOf,
+  podSubnets,
+  ROUTER,
+} from './support/network.ts'
+import { figuresOfReplacement } from './support/replacement.ts'
 import { RouteWatch } from './support/route-watch.ts'
+import { outagesOf } from './support/router-log.ts'
 
 /** The network of the clients. The nodes also have a default route, so they reach it without this route. */
 const LEARNED = '203.0.113.0/24'
-/** A node has no session while its Pods are replaced. */
-const REPLACED_MS = 120_000
 const SYSTEM = ['-n', 'metallb-system']
 
 suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', {
@@ -33,6 +40,8 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
   const watches = new Map<NodeName, RouteWatch>()
   /** Visits a Pod of each node, at the Pod's own address. */
   let visitor: Customer
+  /** By the URL of each Pod: its node. */
+  let pods: ReadonlyMap<string, NodeName>
   let cluster: Cluster
   let helm: Helm
   let migration: Migration
@@ -53,19 +62,21 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
       () => cluster.server.apply(NODES.map(podNetwork).join('') + RETURN_PATHS),
       60_000,
     )
-    const pods = 'app.kubernetes.io/component in (speaker,frr-k8s)'
-    migration = stack.use(await Migration.open({ cluster, page, pods, settled }))
-    visitor = stack.use(new Customer(cluster.client, await podUrls(), 100))
+    const announcing = 'app.kubernetes.io/component in (speaker,frr-k8s)'
+    migration = stack.use(await Migration.open({ cluster, page, pods: announcing, settled }))
+    pods = await findPods()
+    visitor = stack.use(new Customer(cluster.client, [...pods.keys()], 100))
     for (const node of NODES) {
       watches.set(node, stack.use(new RouteWatch(cluster.nodes[node].netns, LEARNED)))
     }
   })
   after(() => stack.disposeAsync())
 
-  async function podUrls(): Promise<string[]> {
-    const ips = 'jsonpath={.items[*].status.podIP}'
-    const found = await cluster.server.kubectl('get', 'pods', '-l', 'app=web', '-o', ips)
-    return found.split(' ').map((ip) => `http://${ip}:8080/`)
+  async function findPods(): Promise<Map<string, NodeName>> {
+    const found = await cluster.server.kubectl('get', 'pods', '-l', 'app=web', '-o', 'json')
+    const items: { spec: { nodeName: NodeName }; status: { podIP: string } }[] =
+      JSON.parse(found).items
+    return new Map(items.map(({ spec, status }) => [`http://${status.podIP}:8080/`, spec.nodeName]))
   }
 
   /** Waits until every node has learned the route, and the router has that of its Pods. */
@@ -82,20 +93,24 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
   async function move(t: StepContext, which: Step, node: NodeName): Promise<void> {
     const begin = Date.now()
     await migration.step(t, which, node)
-    for (const [node, watch] of watches) {
-      const what = `${node} lacks ${LEARNED}`
-      assertWithinLimit(t, {
-        what,
-        value: watch.missingSince(begin),
-        limit: REPLACED_MS,
-        unit: 'ms',
-      })
-    }
-    for (const url of visitor.urls) {
-      await visitor.served(url)
-      const value = visitor.since(begin, url).longestGapMs
-      assertWithinLimit(t, { what: `no answer from ${url}`, value, limit: REPLACED_MS, unit: 'ms' })
-    }
+    for (const url of visitor.urls) await visitor.served(url)
+    const outages = outagesOf(await cluster.router.sessionChanges()).filter(
+      ({ peer, from }) => peer === addressesOf(node).v4 && from >= begin,
+    )
+    const losses = [
+      ...[...watches].map(([at, watch]) => ({
+        node: at,
+        what: `no route to ${LEARNED}`,
+        ms: watch.missingSince(begin),
+      })),
+      ...[...pods].map(([url, at]) => ({
+        node: at,
+        what: `no answer from ${url}`,
+        ms: visitor.since(begin, url).longestGapMs,
+      })),
+    ]
+    for (const figure of figuresOfReplacement({ node, outages, losses }))
+      assertWithinLimit(t, figure)
   }
 
   step('before the move, Ferrule accepts the objects', (t) => migration.quietStep(t, CHART.check))
