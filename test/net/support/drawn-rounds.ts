@@ -41,7 +41,13 @@ export function drawRound(random: Random, number: number) {
 }
 
 type Round = ReturnType<typeof drawRound>
-export type RoundFailure = TrafficFailure & Pick<Round, 'path' | 'story'>
+
+/** Why chance, and not the hand-over, decides about a failure. `playRound` explains each. */
+export type Excuse = 'routerLate' | 'answerLost' | 'toDeadOwner'
+
+export interface RoundFailure extends TrafficFailure, Pick<Round, 'path' | 'story'> {
+  readonly excuse: Excuse | undefined
+}
 
 export async function openNoisySite(flags: readonly string[]): Promise<HandoverSite> {
   const { lossy, damaged, dns } = TRAFFIC_PORTS
@@ -126,14 +132,16 @@ export async function playRound(site: HandoverSite, round: Round) {
   // By chance, a node dies between the server's ACK and its answer. That client sends nothing more, so nothing can reset it.
   const isAnswerLost = ({ isAcknowledged, sentAt }: TrafficFailure) =>
     victim && isAcknowledged && sentAt > deadAt - 100 && sentAt <= cutAt
-  const counted = failures.filter((some) => !isRouterLate(some) && !isAnswerLost(some))
+  const excuseOf = (failure: TrafficFailure): Excuse | undefined => {
+    if (isRouterLate(failure)) return 'routerLate'
+    if (isAnswerLost(failure)) return 'answerLost'
+    return isToDeadOwner(failure) ? 'toDeadOwner' : undefined
+  }
   return {
     boot,
     answers,
-    lostAnswers: failures.filter(isAnswerLost).length,
-    toDeadOwner: counted.filter(isToDeadOwner).length,
-    failures: counted
-      .filter((some) => !isToDeadOwner(some))
-      .map((some): RoundFailure => ({ ...some, path, story })),
+    failures: failures.map(
+      (some): RoundFailure => ({ ...some, path, story, excuse: excuseOf(some) }),
+    ),
   }
 }
