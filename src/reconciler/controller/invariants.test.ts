@@ -192,6 +192,48 @@ test('two Services get the same address only when they may share it', async () =
   )
 })
 
+/** The third plan writes nothing, whatever the Services are. */
+const PLANS_MAX = 3
+
+/** Applies plan after plan, as the controller does. The last plan is the first one without writes. */
+function planUntilSettled(start: World): { plans: ControllerPlan[]; settled: World } {
+  const retention = new Retention()
+  const plans: ControllerPlan[] = []
+  let settled = start
+  for (;;) {
+    const plan = planController(settled, { previous: plans.at(-1), retention })
+    plans.push(plan)
+    if (plan.writes.length === 0) return { plans, settled }
+    const keys = plan.writes.map(({ key }) => key)
+    assert.ok(plans.length < PLANS_MAX, `plan ${plans.length} still writes ${keys}`)
+    settled = withAddressesGiven(settled, plan)
+  }
+}
+
+test('the third plan at the latest has no writes, and no new addresses or events', async () => {
+  await fc.assert(
+    fc.property(anyWorld, (w) => {
+      const { plans } = planUntilSettled(w)
+      const last = plans.at(-1)!
+      const before = plans.at(-2) ?? last
+      assert.deepEqual(addressesIn(last), addressesIn(before))
+      assert.deepEqual(serviceEvents(before, last), [])
+      if (plans.length === PLANS_MAX)
+        assert.ok(freesAddressLate(w, plans[0]!), 'the second plan writes without a cause')
+    }),
+    { numRuns: RUNS },
+  )
+})
+
+/** A Service keeps its addresses until it has its whole new list, so others get the old ones a plan later. */
+function freesAddressLate(w: World, first: ControllerPlan): boolean {
+  return (
+    w.services.values().some(leavesRetainingPool) ||
+    first.writes.some(({ key }) => replacesSeveral(w.services.get(key)!)) ||
+    first.decisions.some(({ lost }) => lost?.because === 'needsBothFamilies')
+  )
+}
+
 const replacesSeveral = (one: Service) =>
   heldAddresses(one).length > 0 &&
   (hasSeveral(heldAddresses(one)) ||
@@ -202,25 +244,6 @@ const replacesSeveral = (one: Service) =>
 const leavesRetainingPool = (one: Service) =>
   one.spec.type !== 'LoadBalancer' &&
   heldAddresses(one).some(({ text }) => text.startsWith('10.4.'))
-
-test('a plan that was applied leads to no further writes and events', async () => {
-  await fc.assert(
-    fc.property(anyWorld, (w) => {
-      fc.pre(!w.services.values().some(leavesRetainingPool))
-      const retention = new Retention()
-      const first = planController(w, { retention })
-      // A Service keeps its addresses until it has its whole new list of several, so others get the old ones a plan later.
-      fc.pre(!first.writes.some(({ key }) => replacesSeveral(w.services.get(key)!)))
-      fc.pre(!first.decisions.some(({ lost }) => lost?.because === 'needsBothFamilies'))
-      const then = withAddressesGiven(w, first)
-      const second = planController(then, { previous: first, retention })
-      assert.deepEqual(second.writes, [])
-      assert.deepEqual(addressesIn(second), addressesIn(first))
-      assert.deepEqual(serviceEvents(first, second), [])
-    }),
-    { numRuns: RUNS },
-  )
-})
 
 test('the plan depends neither on the memo nor on the order of the Services', async () => {
   const memo = new ControllerMemo()
@@ -296,11 +319,9 @@ test('a Service keeps its address when other Services are created and deleted', 
       const among = (names: readonly string[]) => (one: Service) =>
         names.includes(one.metadata.name)
       const first = world([...POOLS, ...services.filter(among(early))])
-      const before = planController(first)
-      fc.pre(!before.writes.some(({ key }) => replacesSeveral(first.services.get(key)!)))
-      const kept = [...withAddressesGiven(first, before).services.values()].filter(
-        (s) => !among(gone)(s),
-      )
+      const { plans, settled } = planUntilSettled(first)
+      const before = plans.at(-1)!
+      const kept = [...settled.services.values()].filter((s) => !among(gone)(s))
       const late = services.filter((one) => !among(early)(one))
       // Later Services start without addresses in their status: such an address would be a claim, not a request.
       const requests = late.map((one) => ({ ...one, status: { loadBalancer: { ingress: [] } } }))
