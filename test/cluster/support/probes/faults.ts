@@ -23,6 +23,7 @@ const IN_PODS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['atPod'],
     says: /listen/,
+    status: 'nothing wrong',
   },
   {
     name: 'wrong-protocol',
@@ -34,6 +35,7 @@ const IN_PODS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['atPod'],
     says: /listen/,
+    status: 'nothing wrong',
   },
   {
     name: 'second-port',
@@ -45,6 +47,7 @@ const IN_PODS: readonly FaultCase[] = [
     answered: 'some',
     ends: ['atPod'],
     says: /listen/,
+    status: 'nothing wrong',
   },
   {
     name: 'ipv4-only',
@@ -56,6 +59,7 @@ const IN_PODS: readonly FaultCase[] = [
     answered: 'some',
     ends: ['atPod'],
     says: /listen|IPv6/,
+    status: 'nothing wrong',
   },
   {
     name: 'one-dead-pod',
@@ -67,6 +71,7 @@ const IN_PODS: readonly FaultCase[] = [
     answered: 'some',
     ends: ['atPod'],
     says: /one of|some of/i,
+    status: 'nothing wrong',
   },
 ]
 
@@ -84,7 +89,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'some',
     ends: ['inProxy'],
     says: /n2/,
-    status: /n2.*proxy|proxy.*n2/,
+    status: /^n2 .*kube-proxy/,
   },
   {
     name: 'no-forwarding',
@@ -95,7 +100,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['onNode'],
     says: /ip_forward/,
-    status: /ip_forward/,
+    status: /^n1 .*ip_forward/,
   },
   {
     name: 'rejected-local',
@@ -106,6 +111,8 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['behindNode'],
     says: /firewall/,
+    // A speaker does not read the rules of a firewall.
+    status: 'nothing wrong',
   },
   {
     name: 'rejected-cluster',
@@ -118,6 +125,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['behindNode'],
     says: /firewall/,
+    status: 'nothing wrong',
   },
   {
     name: 'no-default-route',
@@ -128,7 +136,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['onNode'],
     says: /default route|route (back )?to/,
-    status: /default route/,
+    status: /^n3 .*default route/,
   },
   {
     name: 'pod-network',
@@ -144,6 +152,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['behindNode'],
     says: /Pod network|network plugin|CNI/,
+    status: 'nothing wrong',
   },
   {
     name: 'left-address',
@@ -154,6 +163,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /n2/,
+    status: /node "n2" .* answers for/,
   },
   {
     name: 'reverse-path',
@@ -176,7 +186,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['onNode'],
     says: /rp_filter/,
-    status: /rp_filter/,
+    status: /^n1 .*rp_filter/,
   },
   {
     name: 'lan-in-vpn',
@@ -197,7 +207,7 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['onNode'],
     says: /vpn0/,
-    status: /vpn0/,
+    status: /^n3 .*vpn0/,
   },
 ]
 
@@ -214,6 +224,7 @@ const IN_THE_NETWORK: readonly FaultCase[] = [
     flags: ['--probe-http', '/big'],
     ends: ['unknown'],
     says: /MTU/,
+    status: 'nothing wrong',
   },
   {
     name: 'source-ranges',
@@ -225,6 +236,7 @@ const IN_THE_NETWORK: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /203\.0\.113\.2\b.*loadBalancerSourceRanges|loadBalancerSourceRanges.*203\.0\.113\.2\b/s,
+    status: 'nothing wrong',
   },
   {
     name: 'arp-dropped',
@@ -241,6 +253,7 @@ const IN_THE_NETWORK: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /ARP.*switch|switch.*ARP/s,
+    status: 'nothing wrong',
   },
   {
     name: 'stale-route',
@@ -252,6 +265,7 @@ const IN_THE_NETWORK: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /route/,
+    status: 'nothing wrong',
   },
   {
     name: 'one-sided-path',
@@ -264,6 +278,7 @@ const IN_THE_NETWORK: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /asymmetr|stateful|bypass/,
+    status: 'nothing wrong',
   },
 ]
 

@@ -1,7 +1,7 @@
 // Compares the answers to a case of the drill `probes` with its expectations, or renders them for a reader.
 import assert from 'node:assert/strict'
 import type { ClusterStatusReport } from '../../../../src/report/cluster-status.ts'
-import { type FaultCase, isFault, type ProbeCase } from './scene.ts'
+import { expectedStatusOf, type FaultCase, isFault, type ProbeCase } from './scene.ts'
 
 export interface CommandOutput {
   readonly exitCode: number | undefined
@@ -30,13 +30,19 @@ const pathsOf = ({ stdout }: CommandOutput): readonly PrintedPath[] =>
   (stdout && JSON.parse(stdout).probe?.paths) || []
 const wordsOf = ({ text, remedy }: PrintedPath) => (remedy ? `${text} → ${remedy}` : text)
 
-export const sentencesOf = ({ wrong, remarks = [] }: ClusterStatusReport): string =>
-  [...wrong, ...remarks.map(({ name, message }) => `${name} ${message}`)].join('\n')
-
+/** The problems and the warnings. A note may describe what the user has intended. */
 export const alarmsOf = ({ wrong, remarks = [] }: ClusterStatusReport): string[] => [
   ...wrong,
-  ...remarks.filter(({ severity }) => severity === 'warning').map(({ message }) => message),
+  ...remarks.flatMap(({ severity, name, message }) =>
+    severity === 'warning' ? `${name} ${message}` : [],
+  ),
 ]
+
+function statusMistakes(expected: FaultCase['status'], alarms: readonly string[]): string[] {
+  if (expected === 'nothing wrong') return alarms.map((alarm) => `a false alarm: ${alarm}`)
+  if (alarms.length === 0) return [`status finds nothing wrong, instead of ${expected}`]
+  return alarms.flatMap((alarm) => (expected.test(alarm) ? [] : `not ${expected}: ${alarm}`))
+}
 
 function isRightAbout({ ends, says }: FaultCase, output: CommandOutput): boolean {
   const failing = pathsOf(output).filter(({ end }) => end !== 'nowhere')
@@ -72,9 +78,7 @@ export function judge({ probeCase, probes, text, status }: CaseAnswers): void {
     problems.push(`${wrong.length} of ${probes.length} probes are wrong:`, renderDistinct(wrong))
   if (text.exitCode !== (isFault(probeCase) ? 1 : 0))
     problems.push(`the probe as text exits with ${text.exitCode}`)
-  if (!isFault(probeCase)) problems.push(...alarmsOf(status).map((alarm) => `status: ${alarm}`))
-  else if (probeCase.status?.test(sentencesOf(status)) === false)
-    problems.push(`status does not match ${probeCase.status}: ${sentencesOf(status)}`)
+  problems.push(...statusMistakes(expectedStatusOf(probeCase), alarmsOf(status)))
   assert.ok(problems.length === 0, problems.join('\n'))
 }
 

@@ -41,6 +41,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /docker0/,
+    status: 'nothing wrong',
   },
   {
     name: 'client-static-arp',
@@ -55,6 +56,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /02:00:00:00:00:77|permanent|static (ARP )?entry/,
+    status: 'nothing wrong',
   },
   {
     name: 'multicast-snooping',
@@ -73,6 +75,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /switch|snooping|multicast/,
+    status: 'nothing wrong',
   },
   {
     name: 'anti-spoofing',
@@ -89,6 +92,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['unknown'],
     says: /spoof|port security|switch|hypervisor/,
+    status: 'nothing wrong',
   },
   {
     name: 'router-policy',
@@ -106,6 +110,8 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /router.*(policy|filter|accept|route)/s,
+    // BGP does not tell a node which of its routes the router has accepted.
+    status: 'nothing wrong',
   },
   {
     name: 'router-acl',
@@ -118,6 +124,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /firewall|ACL|filter/,
+    status: 'nothing wrong',
   },
   {
     name: 'router-without-ipv6',
@@ -133,7 +140,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /no node announces/,
-    status: /IPv6|family/,
+    status: /IP family on the router/,
   },
   {
     name: 'dhcp-printer',
@@ -148,6 +155,8 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /another machine|conflict/,
+    // The printer answers only the client, so no speaker hears it.
+    status: 'nothing wrong',
   },
   {
     name: 'docker-forward-drop',
@@ -158,6 +167,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'some',
     ends: ['behindNode'],
     says: /n2.*(firewall|forward)/s,
+    status: 'nothing wrong',
   },
   {
     name: 'second-interface',
@@ -176,6 +186,8 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['unknown'],
     says: /rp_filter/,
+    // The kernel counts the drops, but not their sources, and the default route leads back the right way.
+    status: 'nothing wrong',
   },
   {
     name: 'former-proxy-mode',
@@ -201,6 +213,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['behindNode'],
     says: /proxy/,
+    status: 'nothing wrong',
   },
   {
     name: 'proxy-node-name',
@@ -217,6 +230,8 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['inProxy'],
     says: /proxy/,
+    // kube-proxy calls itself healthy.
+    status: 'nothing wrong',
   },
   {
     name: 'network-policy',
@@ -237,6 +252,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['behindNode'],
     says: /NetworkPolic/,
+    status: 'nothing wrong',
   },
   {
     name: 'pod-range-overlap',
@@ -251,6 +267,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     answered: 'none',
     ends: ['unknown'],
     says: /overlap|way back|route (back )?to/,
+    status: 'nothing wrong',
   },
   {
     name: 'hanging-program',
@@ -277,5 +294,6 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     flags: ['--probe-http', '/'],
     ends: ['unknown'],
     says: /program|application/,
+    status: 'nothing wrong',
   },
 ]

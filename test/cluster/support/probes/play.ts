@@ -2,15 +2,16 @@
 // collects what the commands say about it. `judge.ts` reads the answers.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import type { ClusterStatusReport } from '../../../../src/report/cluster-status.ts'
 import type { Netns } from '../../../../tools/lab/netns.ts'
+import { until } from '../../../../tools/lab/until.ts'
+import { letTimePass } from '../../../support/harness/duration.ts'
 import { eventually } from '../../../support/harness/eventually.ts'
 import { MAIN } from '../../../support/repository/program.ts'
-import { alarmsOf, type CaseAnswers, type CommandOutput, sentencesOf } from './judge.ts'
+import { alarmsOf, type CaseAnswers, type CommandOutput } from './judge.ts'
 import type { Answered } from './requests.ts'
-import { isFault, type ProbeCase, Scene } from './scene.ts'
+import { expectedStatusOf, isFault, type ProbeCase, Scene } from './scene.ts'
 import { probedServiceText, targetsOf } from './services.ts'
 import type { ProbeSite } from './site.ts'
 
@@ -22,7 +23,7 @@ const STATUS_EVERY_MS = 3_000
 
 export interface PlayOptions {
   readonly probes: number
-  /** Gives the speakers their time also after a fault of which the case expects no warning. */
+  /** Gives the speakers their whole time before the probes, whatever the case expects. */
   readonly isPatient: boolean
 }
 
@@ -64,16 +65,22 @@ export async function playBatch(
   const deadline = performance.now() + WARNS_WITHIN_MS
   await proveAll('before the probes', duringFault)
 
-  const status = await awaitStatus(site, batch, { deadline, isPatient: options.isPatient })
-  const statusText = (await ferrule(site, site.near, ['status', '--cluster'])).stdout
-  const answers: CaseAnswers[] = []
+  const listenToTheEnd = () => letTimePass('listening', Math.max(0, deadline - performance.now()))
+  const isSilent = batch.every((probeCase) => expectedStatusOf(probeCase) === 'nothing wrong')
+  // A probe repeats the warnings of the speakers, also false ones about a healthy set-up.
+  if (options.isPatient || !batch.some(isFault)) await listenToTheEnd()
+  else if (!isSilent) await awaitAlarm(site, deadline)
+  const probed: Omit<CaseAnswers, 'status' | 'statusText'>[] = []
   for (const probeCase of batch)
-    answers.push({ probeCase, status, statusText, ...(await probe(site, probeCase, options)) })
+    probed.push({ probeCase, ...(await probe(site, probeCase, options)) })
+  if (isSilent) await listenToTheEnd()
+  const status = await readStatus(site)
+  const statusText = (await ferrule(site, site.near, ['status', '--cluster'])).stdout
 
   await proveAll('after the probes', duringFault)
   for (const { fault } of plays) await fault.disposeAsync()
   await proveAll('after the undo', () => 'all')
-  return answers
+  return probed.map((answers) => ({ ...answers, status, statusText }))
 }
 
 async function prove(
@@ -108,21 +115,11 @@ async function readStatus(site: ProbeSite): Promise<ClusterStatusReport> {
   return JSON.parse(stdout)
 }
 
-/** Returns the status as soon as it has the expected warnings, and at the deadline in any case. */
-async function awaitStatus(
-  site: ProbeSite,
-  batch: readonly ProbeCase[],
-  { deadline, isPatient }: { deadline: number; isPatient: boolean },
-): Promise<ClusterStatusReport> {
-  const faults = batch.filter(isFault)
-  if (isPatient || faults.length === 0) await delay(Math.max(0, deadline - performance.now()))
-  for (;;) {
-    const isLast = performance.now() >= deadline
-    const report = await readStatus(site)
-    if (isLast || faults.every(({ status }) => status?.test(sentencesOf(report)) ?? true))
-      return report
-    await delay(STATUS_EVERY_MS)
-  }
+/** Returns at the deadline in any case, so that the judge names the missing alarm. */
+async function awaitAlarm(site: ProbeSite, deadline: number): Promise<void> {
+  const isOver = async () =>
+    performance.now() >= deadline || alarmsOf(await readStatus(site)).length > 0
+  await until('status has an alarm', isOver, { everyMs: STATUS_EVERY_MS })
 }
 
 async function probe(

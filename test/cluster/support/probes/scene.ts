@@ -9,7 +9,7 @@ export interface HealthyCase {
   readonly about: string
   readonly client: 'near' | 'far'
   readonly service: ProbedService
-  /** The case changes nothing that another Service uses, so it runs beside others. */
+  /** The case changes nothing that another Service uses, and raises no alarm, so it runs beside others. */
   readonly isContained?: true
   /** More flags of `explain`. */
   readonly flags?: readonly string[]
@@ -26,13 +26,19 @@ export interface FaultCase extends HealthyCase {
   readonly ends: readonly string[]
   /** Matches the texts and remedies of the failing paths. */
   readonly says: RegExp
-  /** Matches a problem or a remark of `status --cluster`. The probes wait for it. */
-  readonly status?: RegExp
+  /**
+   * Matches each problem and warning of `status --cluster`, and the probes wait for the first one. `nothing wrong`: no node
+   * can see the fault, so the command must not blame anything.
+   */
+  readonly status: RegExp | 'nothing wrong'
 }
 
 export type ProbeCase = HealthyCase | FaultCase
 
 export const isFault = (probeCase: ProbeCase): probeCase is FaultCase => 'cause' in probeCase
+
+export const expectedStatusOf = (probeCase: ProbeCase): FaultCase['status'] =>
+  isFault(probeCase) ? probeCase.status : 'nothing wrong'
 
 interface Chain {
   readonly family?: 'inet' | 'bridge'
