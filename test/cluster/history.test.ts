@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { median } from '../../bench/measure.ts'
 import { SEED } from '../support/harness/seed.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
-import { judgeHistory } from './support/history/judge.ts'
+import { judgeHistory, mistakesOfRun } from './support/history/judge.ts'
 import { playHistory } from './support/history/play.ts'
 
 const ROUNDS = Number(process.env.ROUNDS ?? 20)
@@ -44,8 +44,7 @@ test(`seed ${SEED}: the history agrees with a client and the router`, { skip }, 
   t.diagnostic(
     `${sumOf('inGaps')} changes in gaps; ${sumOf('confirmed')} certain entries on the wire`,
   )
-  assert.deepEqual(
-    judged.flatMap(({ wrong }) => wrong),
-    [],
-  )
+  const unrecorded = judged.flatMap((some) => some.unrecorded)
+  t.diagnostic(`${unrecorded.length} short outages without an entry`)
+  assert.deepEqual(mistakesOfRun(judged), [])
 })

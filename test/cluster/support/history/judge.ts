@@ -1,4 +1,5 @@
 // Pure. Compares the history with the samples of the oracle, in both directions.
+import { median } from '../../../../bench/measure.ts'
 import { NAMES, SHOP } from '../objects.ts'
 import { expectedOf } from './causes.ts'
 import type { WireSample } from './oracle.ts'
@@ -22,14 +23,20 @@ export interface HistoryJudgement {
   readonly inGaps: number
   /** The certain entries that have their change on the wire, one for each Service or node. */
   readonly confirmed: number
+  /** The outages that are too short to need an entry, and have none. */
+  readonly unrecorded: readonly string[]
+  /** The rounds in which the controller ran all the time. */
+  readonly wholeRounds: number
 }
 
 /** A sample has the time of its start, and shows changes until its end. */
 const SAMPLE_MS = 3_000
-/** A router notices a dead node after its hold time of 6 s, and a busy speaker needs seconds to report. */
-const TOLERANCE_MS = 15_000
-/** A shorter state need not be in the record. */
-const COUNTS_MS = { outage: 15_000, other: 6_000 }
+/** A router notices a dead node after its hold time of 6 s. docs/measurements.md has a highest error of 6.6 s. */
+const TOLERANCE_MS = 6_000 + SAMPLE_MS
+/** The same page has 0.3 s. The samples are a second apart. */
+const MEDIAN_ERROR_MS = 1_000
+/** docs/troubleshooting/history.md: "A change counts after 2 s, and a missing report after 10 s". */
+const COUNTS_MS = { outage: 10_000 + SAMPLE_MS, other: 2_000 + SAMPLE_MS }
 /** A killed controller loses its last 5 s, and the next one waits up to 15 s for the Lease. */
 const GAP_EXCEEDS_MS = { before: 15_000, after: 45_000 }
 
@@ -109,7 +116,31 @@ export function judgeHistory(played: PlayedHistory): HistoryJudgement {
       else wrong.push(`${event.reason} of ${subject} at ${printClock(event.at)}: not on the wire`)
     }
   }
-  return { wrong, matches, inGaps, confirmed }
+  const unrecorded = subjects
+    .flat()
+    .filter((phase) => isShortOutage(phase) && !gapAt(phase.from) && !entryOf(phase))
+    .map(({ subject, from, to }) => `${subject} at ${printClock(from)} for ${to - from} ms`)
+  const wholeRounds = rounds.length - played.absences.length
+  return { wrong, matches, inGaps, confirmed, unrecorded, wholeRounds }
+}
+
+/** All that is wrong in the clusters of one run. Counts and medians of a single cluster would depend too much on its draw. */
+export function mistakesOfRun(judged: readonly HistoryJudgement[]): string[] {
+  const mistakes = judged.flatMap(({ wrong }) => wrong)
+  const matches = judged.flatMap((some) => some.matches)
+  const unrecorded = judged.flatMap((some) => some.unrecorded)
+  const rounds = judged.reduce((sum, { wholeRounds }) => sum + wholeRounds, 0)
+  // docs/measurements.md has three for each round. A blind oracle has none, and would agree with an empty record.
+  if (matches.length < rounds)
+    mistakes.push(`only ${matches.length} changes of ${rounds} rounds have an entry`)
+  if (unrecorded.length > rounds)
+    mistakes.push(`${unrecorded.length} short outages have no entry: ${unrecorded.join(', ')}`)
+  const errors = matches.flatMap(({ topic, startErrorMs }) =>
+    topic === 'outage' ? startErrorMs : [],
+  )
+  if (errors.length > 0 && median(errors) > MEDIAN_ERROR_MS)
+    mistakes.push(`the times of outages are off by ${median(errors)} ms in the median`)
+  return mistakes
 }
 
 const printClock = (ms: number): string => new Date(ms).toISOString().slice(11, 21)
@@ -119,6 +150,9 @@ const isNear = (at: number, { from, to }: TimeSpan): boolean =>
 
 const countsMs = ({ topic, state }: Phase): number =>
   COUNTS_MS[topic === 'outage' && state === 'down' ? 'outage' : 'other']
+
+const isShortOutage = (phase: Phase): boolean =>
+  phase.topic === 'outage' && phase.state === 'down' && phase.to - phase.from < countsMs(phase)
 
 function isAbout(event: RecordedEvent, { topic, subject, state }: Phase): boolean {
   if (!(event.services ?? event.nodes)?.includes(subject)) return false

@@ -1,5 +1,5 @@
 // Records what a client and the router see, about once a second. No code of Ferrule has a part in it.
-import { setTimeout as delay } from 'node:timers/promises'
+import { letTimePass } from '../../../support/harness/duration.ts'
 import { addressOfNode, NAMES } from '../objects.ts'
 import { routesIn, SERVICES, type VerdictSite } from '../verdict-site.ts'
 
@@ -64,7 +64,7 @@ export class Oracle implements AsyncDisposable {
     const [routes, { peers = {} }] = await Promise.all([
       routesIn(router),
       router.show<BgpSummary>('show bgp ipv4 unicast summary'),
-      delay(LISTEN_MS),
+      letTimePass('listening', LISTEN_MS),
     ])
     const answers = client.capture.since(mark).filter(({ kind }) => kind === 'answer')
     const nodesOf = (address: string) => ({

@@ -1,16 +1,16 @@
 // Plays the faults of the drill `history` beside the oracle, kills the controller during one of them, and restarts all Pods.
 import assert from 'node:assert/strict'
-import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import type { HistoryEntry } from '../../../../src/api/history.ts'
 import { until } from '../../../../tools/lab/until.ts'
 import { seededRandom } from '../../../sim/random.ts'
+import { letTimePass } from '../../../support/harness/duration.ts'
 import { MAIN } from '../../../support/repository/program.ts'
 import { fetchIn } from '../control-plane.ts'
 import { podText } from '../layer2-objects.ts'
-import { NAMES } from '../objects.ts'
+import { NAMES, SHOP } from '../objects.ts'
 import { drawFault } from '../verdict-faults.ts'
-import { openVerdictSite, SERVICES, type VerdictSite } from '../verdict-site.ts'
+import { openVerdictSite, SERVICES, servedText, type VerdictSite } from '../verdict-site.ts'
 import { Oracle, type WireSample } from './oracle.ts'
 
 /** Milliseconds since 1970. */
@@ -61,7 +61,7 @@ export async function playHistory(seed: number, count: number): Promise<PlayedHi
     if (fault.extra) await oracle.follow('extra', fault.extra)
     await until(fault.what, async () => fault.shows(await site.readWire(addresses)), PATIENCE)
     if (round === Math.floor(count / 2)) await restartController('SIGKILL')
-    await delay(FAULT_MS)
+    await letTimePass('state', FAULT_MS)
     oracle.forget('extra')
     const undoneAt = Date.now()
     await fault.undo()
@@ -74,9 +74,7 @@ export async function playHistory(seed: number, count: number): Promise<PlayedHi
   await rest(site, oracle)
   rounds.push({ what: 'all Pods restart', from, undoneAt: from, to: Date.now() })
   const samples = oracle.samples.filter(({ at }) => at > rounds[0]!.from - REST_MS / 2)
-  // The last change counts after 2 s, and waits up to 5 s for its write.
-  await delay(REST_MS)
-  const events = await readEvents(site)
+  const events = await readAllEvents(site)
   const ids = new Set(before.map(({ id }) => id))
   assert.deepEqual(
     events.filter(({ id }) => ids.has(id)),
@@ -111,7 +109,7 @@ async function rest({ cluster }: VerdictSite, { samples }: Oracle): Promise<void
   await until('the wire is whole', () => isWhole(samples.at(-1)!), PATIENCE)
   for (const { name, netns } of cluster.nodes)
     await until(`${name} is ready`, () => isReady(netns), PATIENCE)
-  await delay(REST_MS)
+  await letTimePass('state', REST_MS)
 }
 
 async function printEvents({ cluster }: VerdictSite, ...args: string[]): Promise<string> {
@@ -121,3 +119,14 @@ async function printEvents({ cluster }: VerdictSite, ...args: string[]): Promise
 
 const readEvents = async (site: VerdictSite): Promise<PlayedHistory['events']> =>
   JSON.parse(await printEvents(site, '-o', 'json')).events
+
+/** An entry waits up to 5 s for its write. The entry of a new Service proves that all earlier ones are written. */
+async function readAllEvents(site: VerdictSite): Promise<PlayedHistory['events']> {
+  await site.cluster.apply(servedText('fence', { address: '192.0.2.240', pod: 'n1' }))
+  const isFence = ({ services }: HistoryEntry) => services?.includes(`${SHOP}/fence`) ?? false
+  const beforeFence = async () => {
+    const events = await readEvents(site)
+    return events.some(isFence) && events.filter((event) => !isFence(event))
+  }
+  return await until('the record has the last Service', beforeFence, PATIENCE)
+}
