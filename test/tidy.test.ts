@@ -138,15 +138,44 @@ test('every source file begins with a comment that says what it owns', () => {
   none(uncommented, 'files that do not begin with a comment')
 })
 
-test('tests wait for conditions, not for time', () => {
-  const sleeps = /\b(?:setTimeout|setInterval|sleep)\s*\(|node:timers|scheduler\.wait/
+/** Every way to await a fixed time. */
+const SLEEPS = /node:timers|scheduler\.wait|\bnew Promise\b[^{}]*\{?\s*setTimeout\([^,]+,[^,]+?\)/
+/** Support files also need timers with a callback, for a client's pace or a deadline. A test itself needs no time at all. */
+const TIMES = /\b(?:setTimeout|setInterval|sleep|letTimePass)\s*\(/
+/** The two helpers, and the simulations, whose time is virtual. */
+const OWNS_TIME = /^test\/(?:support\/harness\/(?:eventually|duration)\.ts$|sim\/)/
+
+function waitsForTime(path: string, text: string = read(path)): boolean {
+  const code = withoutComments(text)
+  if (isTest(path)) return SLEEPS.test(code) || TIMES.test(code)
+  return !OWNS_TIME.test(path) && SLEEPS.test(code)
+}
+
+test('tests and their support files wait for conditions, not for time', () => {
+  const files = [...new Set([...TESTS, ...find('test/**/*.ts')])]
   none(
-    TESTS.filter((path) => path !== 'test/tidy.test.ts').filter((path) =>
-      sleeps.test(withoutComments(read(path))),
-    ),
-    'tests that sleep (use eventually)',
+    files.filter((path) => path !== 'test/tidy.test.ts' && waitsForTime(path)),
+    'files that sleep (use eventually, or letTimePass in a support file if the time is the subject)',
   )
 })
+
+for (const [path, text, expected] of [
+  ['test/net/support/a.ts', `import { setTimeout as delay } from 'node:timers/promises'`, true],
+  ['test/net/support/a.ts', 'await new Promise((done) => setTimeout(done, 20))', true],
+  ['test/net/support/a.ts', 'new Promise<void>((done) => {\n  setTimeout(done, MS)\n})', true],
+  [
+    'test/net/support/a.ts',
+    'new Promise((settle) => {\n  setTimeout(settle, MS, false)\n})',
+    false,
+  ],
+  ['test/net/support/a.ts', `await letTimePass('state', FAULT_MS)`, false],
+  ['test/net/a.test.ts', `await letTimePass('state', FAULT_MS)`, true],
+  ['test/sim/a.test.ts', `import timers from 'node:timers/promises'`, true],
+] as const) {
+  test(`${path} ${expected ? 'sleeps' : 'does not sleep'}: ${JSON.stringify(text)}`, () => {
+    assert.equal(waitsForTime(path, text), expected)
+  })
+}
 
 test('every template partial is used', () => {
   const templates = find('templates/**/*.hbs')

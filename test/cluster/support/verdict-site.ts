@@ -1,8 +1,8 @@
 // The cluster of the drill `verdicts`: three nodes with BGP and layer 2, a router with FRR, a client, and Services of every
 // kind. It also reads the wire, which no code of Ferrule has a part in.
 
-import { setTimeout as delay } from 'node:timers/promises'
 import type { LabFrr } from '../../../tools/lab/frr.ts'
+import { letTimePass } from '../../support/harness/duration.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './layer2-cluster.ts'
 import {
   type Layer2ServiceOptions,
@@ -158,6 +158,6 @@ export async function answersTo(client: Visitor, addresses: readonly string[]) {
   const mark = client.capture.mark()
   const inLan = addresses.filter((address) => /^(?:192\.0\.2\.|fd00:2:)/.test(address))
   await client.asksAll(inLan)
-  await delay(LISTEN_MS)
+  await letTimePass('listening', LISTEN_MS)
   return client.capture.since(mark).filter(({ kind }) => kind === 'answer')
 }

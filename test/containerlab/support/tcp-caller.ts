@@ -2,7 +2,7 @@
 // lines. It runs as a separate process in the client's network namespace.
 //   node test/containerlab/support/tcp-caller.ts 192.0.2.200 2001:db8:2::200
 import { connect } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
+import { letTimePass } from '../../support/harness/duration.ts'
 
 /** Short enough to measure a failover, and much longer than an answer on a LAN takes. */
 const GIVE_UP_MS = 100
@@ -21,7 +21,7 @@ async function callForever(address: string): Promise<never> {
     const from = await call(address)
     const at = performance.timeOrigin + performance.now()
     if (from) process.stdout.write(`${JSON.stringify({ at, address, from } satisfies Answer)}\n`)
-    await delay(PAUSE_MS)
+    await letTimePass('pace', PAUSE_MS)
   }
 }
 

@@ -1,9 +1,9 @@
 // One round of drawn moves and deaths under drawn traffic. Its pauses are part of the story, and wait for no result.
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import { bothOf, NEIGHBOR, NODES, type NodeName } from '../../nodes/support/network.ts'
 import type { Random } from '../../sim/random.ts'
+import { letTimePass } from '../../support/harness/duration.ts'
 import { TRAFFIC_PORTS, type TrafficFailure, type TrafficResult } from './drawn-traffic.ts'
 import { nft } from './handover-checks.ts'
 import { type HandoverSite, openHandoverSite, ROUTED } from './handover-site.ts'
@@ -108,14 +108,14 @@ export async function playRound(site: HandoverSite, round: Round) {
   await lines.next()
   for (const [at, pauseMs] of pausesMs.entries()) {
     await site.route(pair[(at + 1) % 2]!)
-    await delay(pauseMs)
+    await letTimePass('state', pauseMs)
   }
   const deadAt = Date.now()
   const boot = victim && (await powerOff(site, victim))
   const cutAt = Date.now()
   let routedAt = 0
   if (victim === pair[pausesMs.length % 2]) {
-    await delay(DETECTION_MS)
+    await letTimePass('state', DETECTION_MS)
     await site.route(pair.find((name) => name !== victim)!)
     routedAt = Date.now()
   }

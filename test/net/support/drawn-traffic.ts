@@ -3,9 +3,9 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
 import { memoryOf, readOption, setOption } from '../../../src/l2/kernel/libc.ts'
 import { type Random, seededRandom } from '../../sim/random.ts'
+import { letTimePass } from '../../support/harness/duration.ts'
 
 export const TRAFFIC_PORTS = { plain: 80, lossy: 81, damaged: 82, dns: 53 } as const
 /** conntrack takes a UDP flow for a stream after 2 s. */
@@ -92,7 +92,7 @@ const talker =
         socket.write(Buffer.alloc(bytes))
         isAlive = await received(socket, 6 + sent * bytes)
         note(isAlive, sentAt, socket)
-        await delay(isAlive ? pauseMs * random.between(0.5, 1.5) : 20)
+        await letTimePass('pace', isAlive ? pauseMs * random.between(0.5, 1.5) : 20)
       }
       const endedAt = Date.now()
       if (isAlive) await received(socket.end(), Infinity)
@@ -113,7 +113,10 @@ async function listener({ host, note }: ClientContext): Promise<void> {
   value.view.setInt32(0, 75, true)
   socket.setKeepAlive(true, idleMs)
   setOption(fdOf(socket), { level: IPPROTO_TCP, name: TCP_KEEPINTVL, value })
-  await Promise.race([new Promise((end) => socket.on('close', end)), delay(idleMs + 2_500)])
+  await Promise.race([
+    new Promise((end) => socket.on('close', end)),
+    letTimePass('listening', idleMs + 2_500),
+  ])
   socket.write('?')
   note(await received(socket, 7), dueAt)
   socket.destroy()
@@ -140,7 +143,7 @@ const resolver =
       await using socket = openDatagrams(host, ownPort + random.whole(0, 3))
       const sentAt = Date.now()
       note(Boolean((await socket.ask(port, 700)) && (await socket.ask(port, 700))), sentAt)
-      await delay(random.between(100, 500))
+      await letTimePass('pace', random.between(100, 500))
     }
   }
 
@@ -155,7 +158,7 @@ async function stream({ host, ownPort, isOver, note }: ClientContext): Promise<v
       node = await socket.ask(TRAFFIC_PORTS.plain, 100)
     note(node !== undefined && node === (before ?? node), sentAt)
     before = node
-    await delay(100)
+    await letTimePass('pace', 100)
   }
 }
 

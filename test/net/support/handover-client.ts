@@ -9,9 +9,9 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
-import { setTimeout as delay } from 'node:timers/promises'
 import { bindSocket, memoryOf, memoryWith, sendBytes } from '../../../src/l2/kernel/libc.ts'
 import { openRawSocket } from '../../../src/l2/kernel/socket.ts'
+import { letTimePass } from '../../support/harness/duration.ts'
 import { frameOf } from './handover-frames.ts'
 
 const [mode, host = '', mac = '', seconds] = process.argv.slice(2)
@@ -77,7 +77,7 @@ async function strays(): Promise<void> {
   const macs = { from: '02:00:00:00:00:63', to: mac }
   const start = performance.now()
   for (let sent = 0; sent < Number(seconds) * 10_000; sent++) {
-    if (sent > (performance.now() - start) * 10) await delay(1)
+    if (sent > (performance.now() - start) * 10) await letTimePass('pace', 1)
     const from = `203.0.113.${77 + Math.floor(sent / 65_535)}`
     const packet = { from, to: host, port: 1 + (sent % 65_535), kind: 'ack', hopLimit: 64 } as const
     sendBytes(fd, memoryWith(frameOf(macs, packet)))

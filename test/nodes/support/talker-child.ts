@@ -2,6 +2,7 @@
 // The server greets each connection with a line, and then echoes it. It answers each datagram with that line.
 import { createSocket } from 'node:dgram'
 import { connect, isIPv6 } from 'node:net'
+import { until } from '../../../tools/lab/until.ts'
 import type { Connection, TalkerOptions, TalkResult } from './talker.ts'
 
 const options: TalkerOptions = JSON.parse(process.argv[2]!)
@@ -161,15 +162,15 @@ function visit(address: string): void {
   socket.on('error', ({ code = 'error' }: NodeJS.ErrnoException) => end(code))
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  while (!isDone()) await new Promise((resolve) => setTimeout(resolve, 20))
-}
+/** Each connection answers or ends within its own patience, long before this limit. */
+const untilAll = (isDone: () => boolean): Promise<boolean> =>
+  until('all connections have answered or ended', isDone, { timeoutMs: 300_000, everyMs: 20 })
 
 /** Waits until each connection of this moment has answered once more, or has ended. */
 async function settle(): Promise<void> {
   const now = Date.now()
-  await until(() => talks.values().every(({ answeredFrom }) => answeredFrom >= now))
-  await until(() => shortOnes.values().every(({ at }) => at > now))
+  await untilAll(() => talks.values().every(({ answeredFrom }) => answeredFrom >= now))
+  await untilAll(() => shortOnes.values().every(({ at }) => at > now))
 }
 
 const KINDS = addresses.flatMap((address) => [
@@ -189,9 +190,9 @@ const ORDERS = {
         // More at once would overflow the queue of a server.
         for (let left = Math.min(missingOf(kind), 100); left > 0; left--) kind.keep(kind.address)
       }
-      await until(() => talks.values().every(({ answeredFrom }) => answeredFrom > 0))
+      await untilAll(() => talks.values().every(({ answeredFrom }) => answeredFrom > 0))
     } while (!isComplete())
-    await until(() => talks.values().every((talk) => talk.answeredFrom >= (talk.streamAt ?? 0)))
+    await untilAll(() => talks.values().every((talk) => talk.answeredFrom >= (talk.streamAt ?? 0)))
     await settle()
     if (!isComplete()) return await ORDERS.begin()
     result = empty()

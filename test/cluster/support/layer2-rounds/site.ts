@@ -1,9 +1,10 @@
 // The LAN of the drill `layer2`: a cluster with dual-stack Services, a client that never asks again, a client that always
 // asks, and a machine outside the cluster. Kernels and tcpdump say where an address is; Ferrule has no part in that.
-import { setTimeout as delay } from 'node:timers/promises'
+
 import type { ConfigurationStateStatus } from '../../../../src/api/status-kinds.ts'
 import { pathOf, RESOURCES } from '../../../../src/kube/client/resources.ts'
 import { macOf, type Netns } from '../../../../tools/lab/netns.ts'
+import { letTimePass } from '../../../support/harness/duration.ts'
 import { captureFrames, type FrameCapture } from '../frame-capture.ts'
 import { type Layer2Cluster, openLayer2Cluster } from '../layer2-cluster.ts'
 import { layer2ServiceText } from '../layer2-objects.ts'
@@ -238,7 +239,7 @@ export class RoundSite implements AsyncDisposable {
     // `use` makes the kernel ask, as a packet to the address would.
     const requests = addresses.map((address) => `neigh replace ${address} dev eth0 use nud none`)
     await this.cluster.visitor.netns.ip('neigh flush dev eth0', ...requests)
-    await delay(LISTEN_MS)
+    await letTimePass('listening', LISTEN_MS)
     const answers = this.capture
       .since(mark)
       .filter(({ kind, to }) => kind === 'answer' && to === ASKER_MAC)
