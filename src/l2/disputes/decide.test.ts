@@ -90,7 +90,7 @@ const CASES: [string, Facts, Partial<Rival> | undefined, string][] = [
   ['the same rank, and a lower MAC', {}, { rank: rankOf(5), mac: 1 }, 'silent betterSpeaker'],
   ['the same rank, and a higher MAC', {}, { rank: rankOf(5) }, 'announce owner'],
   [
-    'a better speaker of 0.4.0',
+    'a better speaker whose frame has no tenure',
     {},
     { rank: rankOf(1).fill(0, RANK_BYTES) },
     'silent betterSpeaker',
