@@ -35,7 +35,7 @@ export async function run(args: string[]): Promise<number> {
   const name = file === '-' ? 'standard input' : file
   const text = decodeText(readFileSync(file === '-' ? 0 : file))
   if (isBinary(text)) throw new Error(`${name}: ${NO_TEXT}`)
-  const found = formerConfigsIn(text, given.namespace)
+  const found = formerConfigsIn({ name, text }, given.namespace)
   rejectDamaged(name, found)
   if (found.length === 0) {
     throw new Error(`${name} has no configuration of MetalLB before 0.13 (address-pools)`)
@@ -59,15 +59,18 @@ interface Found {
   readonly ref: ObjectRef
 }
 
-function formerConfigsIn(text: string, ourNamespace: string): Found[] {
-  return valuesIn(text).flatMap((value): Found[] => {
+function formerConfigsIn(file: NamedText, ourNamespace: string): Found[] {
+  return valuesIn(file).flatMap((value): Found[] => {
     const { kind, metadata, data, configInline } = (value ?? {}) as Record<string, unknown>
     const { name = 'config', namespace = ourNamespace } = (metadata ?? {}) as Partial<ObjectRef>
     const ref = { kind: 'ConfigMap', namespace, name }
     if (kind === 'ConfigMap') {
       const { config } = (data ?? {}) as { readonly config?: unknown }
       return typeof config === 'string'
-        ? valuesIn(config).map((value) => ({ config: value, ref }))
+        ? valuesIn({ name: `${file.name}: data.config`, text: config }).map((value) => ({
+            config: value,
+            ref,
+          }))
         : []
     }
     const config = configInline ?? value
@@ -75,12 +78,17 @@ function formerConfigsIn(text: string, ourNamespace: string): Found[] {
   })
 }
 
-function valuesIn(text: string): unknown[] {
+interface NamedText {
+  readonly name: string
+  readonly text: string
+}
+
+function valuesIn({ name, text }: NamedText): unknown[] {
   const documents = parseAllDocuments(text, YAML_OPTIONS)
   return ('empty' in documents ? [] : documents).map((document) => {
     const error = yamlErrorOf(document)
     if (!error) return document.toJS() as unknown
     const line = 1 + lineBreaksIn(text.slice(0, error.offset))
-    throw new Error(`no YAML: line ${line}: ${error.message}`)
+    throw new Error(`${name}: no YAML: line ${line}: ${error.message}`)
   })
 }
