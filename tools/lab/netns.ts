@@ -242,15 +242,20 @@ async function namespaces(wanted: (id: string) => boolean): Promise<string[]> {
 
 /** The kernel keeps a namespace as long as a process runs in it, so the processes end first. */
 async function removeNamespaces(ids: readonly string[]): Promise<void> {
-  for (const id of ids) {
-    await until(`processes in ${id} end`, async () => {
-      const { stdout } = await execa('ip', ['netns', 'pids', id], { reject: false })
-      const pids = stdout.split('\n').filter(Boolean).map(Number)
-      for (const pid of pids) kill(pid, 'SIGKILL')
-      return pids.filter(isRunning).length === 0
-    })
-    const { failed, stderr } = await execa('ip', ['netns', 'delete', id], { reject: false })
-    // Another cleanup may have removed the namespace at the same time.
-    if (failed && !stderr.includes('No such file')) throw new Error(`removing ${id}: ${stderr}`)
+  if (ids.length === 0) return
+  // One process serves all namespaces. With -force it goes on after one that is gone.
+  const onAll = (verb: string) => {
+    const input = ids.map((id) => `netns ${verb} ${id}\n`).join('')
+    return execa('ip', ['-force', '-batch', '-'], { input, reject: false })
   }
+  await until(`processes in ${ids.join(', ')} end`, async () => {
+    const { stdout } = await onAll('pids')
+    const pids = stdout.split('\n').filter(Boolean).map(Number)
+    for (const pid of pids) kill(pid, 'SIGKILL')
+    return pids.filter(isRunning).length === 0
+  })
+  const { stderr } = await onAll('delete')
+  // Another cleanup may have removed a namespace at the same time.
+  const isHarmless = (line: string) => /^$|No such file|^Command failed/.test(line)
+  if (!stderr.split('\n').every(isHarmless)) throw new Error(`removing namespaces: ${stderr}`)
 }

@@ -7,12 +7,16 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 import { bindSocket, memoryOf, memoryWith, sendBytes } from '../../../src/l2/kernel/libc.ts'
 import { openRawSocket } from '../../../src/l2/kernel/socket.ts'
 import { letTimePass } from '../../support/harness/duration.ts'
 import { frameOf } from './handover-frames.ts'
+
+// Node stores compiled code only at an orderly exit, and a signal ends this process.
+flushCompileCache()
 
 const [mode, host = '', mac = '', seconds] = process.argv.slice(2)
 

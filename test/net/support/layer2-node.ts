@@ -1,11 +1,15 @@
 // Runs only layer 2, as a process in a node's network namespace. responding.ts starts it with options in the
 // first argument, and a test sends it commands as JSON lines.
 import { existsSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { createInterface } from 'node:readline'
 import { type LastOwner, RANK_BYTES } from '../../../src/l2/layer2.ts'
 import { type L2Options, openL2 } from '../../../src/l2/responder.ts'
 import { address } from '../../../src/net/address.ts'
 import { openLog } from '../../../src/program/log.ts'
+
+// Node stores compiled code only at an orderly exit, and a signal ends this process.
+flushCompileCache()
 
 /** An address and its interfaces. Without interfaces, the address is announced on all of them. */
 export type Announced = readonly [address: string, ...interfaces: string[]]

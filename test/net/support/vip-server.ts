@@ -1,6 +1,10 @@
 // Stands in for the API server of one node. The named file has its mode: `fails` concerns all requests, the others only /readyz.
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:https'
+import { flushCompileCache } from 'node:module'
+
+// Node stores compiled code only at an orderly exit, and a signal ends this process.
+flushCompileCache()
 
 const path = process.argv[2]!
 const STATUS_OF_CHECK: Record<string, number> = { unready: 500, denies: 401 }

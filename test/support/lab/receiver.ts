@@ -2,6 +2,7 @@
 // timestamp. Runs as a process of its own inside a network namespace; witness.ts starts it.
 //
 //   node test/support/lab/receiver.ts --listen 192.0.2.1 --asn 64512 [--port 179] [--habit strict|silent]
+import { flushCompileCache } from 'node:module'
 import { createServer, type Server, type Socket } from 'node:net'
 import { parseArgs } from 'node:util'
 import { encodeMessage, encodeOpen, type Message, parseOpen, readMessage, TYPE } from './bgp.ts'
@@ -161,6 +162,8 @@ class Session {
 }
 
 if (import.meta.main) {
+  // Node stores compiled code only at an orderly exit, and a signal ends this process.
+  flushCompileCache()
   const { values } = parseArgs({
     options: {
       listen: { type: 'string', default: '0.0.0.0' },
