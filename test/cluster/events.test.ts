@@ -1,5 +1,5 @@
-// The history at a real API server, with a controller that has only the permissions of its manifests. The test writes the
-// reports of a speaker itself; the drill `history` has real ones.
+// Drill: reports. The history at a real API server, with a controller that has only the permissions of its manifests. The
+// test writes the reports of a speaker itself; history.test.ts has real ones.
 
 import assert from 'node:assert/strict'
 import { createInterface } from 'node:readline'

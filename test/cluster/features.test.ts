@@ -1,23 +1,31 @@
-// Long. Each optional feature once, on one cluster, from the user's object or command to the router and the client.
-// The drills have the other cases of each.
+// Long. Each feature once, from the user's object or command to the router and the client. All steps share one cluster,
+// because its start takes longer than most of them: first BGP, then layer 2, then the optional features. The drills have
+// the other cases of each.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { execa } from 'execa'
 import { eventually } from '../support/harness/eventually.ts'
+import { runCommand } from '../support/harness/run-command.ts'
 import { story } from '../support/harness/story.ts'
 import type { Announced } from '../support/lab/bgp-update.ts'
+import { Hearing } from '../support/lab/hearing.ts'
 import type { Witness } from '../support/lab/witness.ts'
-import { MAIN } from '../support/repository/program.ts'
+import { addLayer2Steps } from './layer2-steps.ts'
+import { addRouteSteps } from './route-steps.ts'
+import { Cluster } from './support/cluster.ts'
 import { fetchIn, skipWithoutCluster } from './support/control-plane.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
 import { layer2Text, ownerOf, POOL4, POOL6 } from './support/layer2-objects.ts'
 import {
   addressOfNode,
+  advertisementText,
+  endpointsText,
   NAMES,
   NAMESPACE,
   NODE_ASN,
   type NodeName,
   objectText,
+  peerText,
+  poolText,
   ROUTER,
   SHOP,
 } from './support/objects.ts'
@@ -28,10 +36,10 @@ const LOCAL = { externalTrafficPolicy: 'Local' }
 const FREE = Array.from({ length: 20 }, (_, at) => `192.0.2.${210 + at}`)
 const RESERVED = '198.51.100.77'
 
-const advertisementText = (spec: object = {}) =>
+const routedAdText = (spec: object = {}) =>
   objectText('BGPAdvertisement', 'routed', { ipAddressPools: ['routed'], ...spec })
 
-const CONFIGURATION = [
+const OPTIONAL = [
   layer2Text('all', { ipAddressPools: ['all'] }),
   objectText('IPAddressPool', 'all', {
     addresses: [POOL4, POOL6],
@@ -46,7 +54,7 @@ const CONFIGURATION = [
     retainFor: '1h',
     reservations: [{ addresses: [RESERVED], namespace: SHOP, serviceName: 'booked' }],
   }),
-  advertisementText({ weightByEndpoints: true }),
+  routedAdText({ weightByEndpoints: true }),
   objectText(
     'BGPPeer',
     'router',
@@ -60,8 +68,10 @@ const CONFIGURATION = [
   ),
 ].join('')
 
-suite('the optional features', { skip: await skipWithoutCluster() }, () => {
+suite('the features on one cluster', { skip: await skipWithoutCluster() }, () => {
   let cluster: Layer2Cluster
+  /** The same cluster, as the router sees it. */
+  let bgp: Cluster
   let router: Witness
   let shop: Shop
   let web: string
@@ -69,24 +79,27 @@ suite('the optional features', { skip: await skipWithoutCluster() }, () => {
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    cluster = await openLayer2Cluster({
-      frr: NAMES,
-      speakerFlags: ['--l2-ownership=sticky'],
-      controllerArgs: ['--service-conditions'],
-    })
+    cluster = await openLayer2Cluster({ frr: NAMES, everyMs: 30 })
     shop = new Shop(cluster)
     router = await cluster.site.startWitness({ netns: cluster.visitor.netns, asn: ROUTER.asn })
-    for (const { netns } of cluster.nodes) await netns.addRoute('default', ROUTER.address)
-    await cluster.apply(CONFIGURATION)
+    const nodes = cluster.nodes.map((node) => ({
+      ...node,
+      frr: node.frr!,
+      hearing: new Hearing(router, addressOfNode(node.name)),
+    }))
+    bgp = new Cluster(cluster, nodes)
+    await cluster.remove('L2Advertisement', 'all', NAMESPACE)
+    await cluster.apply(poolText() + advertisementText() + peerText())
+    for (const { hearing } of nodes) await hearing.established()
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 
-  const ferrule = (args: string, input = '') =>
-    execa(process.execPath, [MAIN, ...args.split(' '), '--kubeconfig', cluster.server.kubeconfig], {
-      input,
-      all: true,
-      reject: false,
-    })
+  const ferrule = (name: string, ...args: string[]) =>
+    runCommand(name, ...args, '--kubeconfig', cluster.server.kubeconfig)
+  const succeeds = async (name: string, ...args: string[]) => {
+    const { exitCode, stdout, stderr } = await ferrule(name, ...args)
+    assert.equal(exitCode, 0, stdout + stderr)
+  }
   const routed = (name: string, { annotations, spec }: ServiceFields = {}) =>
     shopText(name, { spec, annotations: { 'metallb.io/address-pool': 'routed', ...annotations } })
   const routeOf = (node: NodeName, address: string): Announced | undefined =>
@@ -99,11 +112,49 @@ suite('the optional features', { skip: await skipWithoutCluster() }, () => {
       ),
     )
 
+  const deleteServices = () => shop.kubectl('delete services,endpointslices --all')
+
+  addRouteSteps(step, () => bgp)
+
+  step('the cluster changes from BGP to layer 2', async () => {
+    const address = await cluster.addressOf('web')
+    await cluster.remove('BGPAdvertisement', 'all', NAMESPACE)
+    await cluster.remove('BGPPeer', 'router', NAMESPACE)
+    await isRoutedBy(address, [])
+    await deleteServices()
+    await cluster.apply(poolText('all', `"${POOL4}", "${POOL6}"`) + layer2Text())
+  })
+
+  addLayer2Steps(step, () => cluster)
+
+  step('all processes restart without a Service, and with the optional features', async () => {
+    await deleteServices()
+    // The next session must be that of the new BGPPeer.
+    await eventually(async () => assert.deepEqual(await cluster.list('BGPSessionState'), []))
+    const speakers = cluster.nodes.map(({ speaker }) => speaker)
+    const processes = [cluster.controller, ...speakers]
+    await Promise.all(processes.map((process) => process.kill('SIGTERM')))
+    cluster.controller.setFlags('--service-conditions')
+    for (const speaker of speakers) speaker.setFlags('--l2-ownership=sticky')
+    for (const { netns } of cluster.nodes) await netns.addRoute('default', ROUTER.address)
+    // The health gate of a node that has just booted waits until a Pod of another node answers.
+    await cluster.visitor.netns.addAddresses('lo', ['10.244.1.5/32', '10.244.1.6/32'])
+    await cluster.apply(OPTIONAL)
+    for (const process of processes) await process.start()
+  })
+
   step('fromNode and conditions: kubectl waits until the default gateway has a route', async () => {
     await cluster.apply(routed('web'))
     await shop.kubectl('wait service/web --for=condition=ferrule.dev/Announced --timeout=60s')
     web = await cluster.addressOf('web')
     await isRoutedBy(web, NAMES)
+  })
+
+  step('a Service loses its last endpoint', async () => {
+    await cluster.apply(routed('ailing'))
+    await shop.kubectl('wait service/ailing --for=condition=ferrule.dev/Announced --timeout=60s')
+    await cluster.apply(endpointsText('ailing', 'n2').replace('ready: true', 'ready: false'))
+    await isRoutedBy(await cluster.addressOf('ailing'), [])
   })
 
   step('reservations: the named Service gets its address', async () => {
@@ -182,12 +233,28 @@ suite('the optional features', { skip: await skipWithoutCluster() }, () => {
     })
   })
 
+  // The controller takes some seconds to record a change, so other steps come in between.
+  step(
+    'history: the loss of the endpoint is a Warning, and `ferrule events` shows it',
+    async () => {
+      const because = 'not announced: none of its endpoints is ready'
+      const warning = new RegExp(`Warning NotAnnounced .*${because}`)
+      await shop.untilEvents('ailing', (events) => assert.match(events.join('\n'), warning))
+      await eventually(async () => {
+        const { stdout } = await ferrule('events', 'shop/ailing')
+        assert.match(stdout, new RegExp(`Warning +shop/ailing +${because}`))
+      })
+    },
+  )
+
   step('apply: a dry run names the loss, and the command then changes nothing', async () => {
-    const harmful = advertisementText({ peers: ['misspelt'] })
-    const preview = await ferrule('apply -f - --dry-run', harmful)
-    assert.match(preview.all, /shop\/web/)
+    const { folder } = cluster.site
+    folder.write('harmful.yaml', routedAdText({ peers: ['misspelt'] }))
+    const harmful = ['-f', folder.path('harmful.yaml')]
+    const preview = await ferrule('apply', ...harmful, '--dry-run')
+    assert.match(preview.stdout + preview.stderr, /shop\/web/)
     assert.equal(preview.exitCode, 1)
-    assert.equal((await ferrule('apply -f -', harmful)).exitCode, 1)
+    assert.equal((await ferrule('apply', ...harmful)).exitCode, 1)
     const stored = `get bgpadvertisement routed -n ${NAMESPACE} -o yaml`
     assert.doesNotMatch(await cluster.server.kubectl(...stored.split(' ')), /misspelt/)
   })
@@ -199,13 +266,11 @@ suite('the optional features', { skip: await skipWithoutCluster() }, () => {
       address,
       NAMES.filter((node) => node !== owner),
     )
-    const drained = await ferrule(`drain ${owner} --timeout=1m`)
-    assert.equal(drained.exitCode, 0, drained.all)
+    await succeeds('drain', owner, '--timeout=1m')
     assert.deepEqual(routeOf(owner, web)?.communities, ['65535:0'])
     await cluster.answeredBy(address, heir)
 
-    const undrained = await ferrule(`undrain ${owner}`)
-    assert.equal(undrained.exitCode, 0, undrained.all)
+    await succeeds('undrain', owner)
     await eventually(() => assert.deepEqual(routeOf(owner, web)?.communities, []))
     // The node takes part in elections again, so the hash alone would have given its address back.
     const fence = FREE.find((free) => ownerOf(free, NAMES) === owner)!
@@ -214,21 +279,29 @@ suite('the optional features', { skip: await skipWithoutCluster() }, () => {
     assert.deepEqual(await cluster.whoAnswers(address), [heir])
   })
 
-  step('rotate-key: a speaker that starts with the new key joins the others', async () => {
+  step('rotate-key: a speaker with the new key joins those that do not have it yet', async () => {
     const before = await cluster.mountKey()
-    const { exitCode, all } = await ferrule('rotate-key')
-    assert.equal(exitCode, 0, all)
-    assert.notEqual(await cluster.mountKey(), before)
+    await succeeds('rotate-key')
+    // A new Pod gets the new Secret at once. The kubelets of the other nodes take minutes.
+    const own = cluster.site.makeDir('new-key')
+    assert.notEqual(await cluster.mountKey(own), before)
     const { speaker } = cluster.node('n3')
     await speaker.kill('SIGTERM')
-    speaker.setFlags('--l2-ownership=sticky', '--health-gate')
+    speaker.setFlags('--l2-ownership=sticky', '--health-gate', `--ml-secret-key-path=${own}`)
     await speaker.start()
-    await eventually(async () =>
-      assert.match(await fetchIn(speaker.netns, '/metrics'), /^ferrule_gossip_lines 2$/m),
-    )
+    const threeLive = /^ferrule_gossip_members\{state="alive"\} 3$/m
+    await eventually(async () => assert.match(await fetchIn(speaker.netns, '/metrics'), threeLive))
+  })
+
+  step('rotate-key: running speakers take the new key from their mount', async () => {
+    await cluster.mountKey()
+    for (const { speaker } of cluster.nodes) {
+      await eventually(async () => assert.match(await speaker.log(), /"event":"keyTaken"/))
+    }
   })
 
   step('--health-gate: a node whose proxy fails gets the longest AS path', async () => {
+    await eventually(() => assert.equal(routeOf('n3', web)?.asPath.length, 1))
     const failing = `require('http').createServer((_, res) => res.writeHead(503).end()).listen(10256)`
     await cluster.site.startProgram(cluster.node('n3').netns, 'proxy', [
       process.execPath,

@@ -60,7 +60,7 @@ export const openCluster = (options: BgpClusterOptions = {}): Promise<Cluster> =
 export class Cluster extends ControlPlane {
   readonly nodes: readonly BgpNode[]
 
-  constructor(parts: Parts, nodes: readonly BgpNode[]) {
+  constructor(parts: Omit<Parts, 'roleOf'>, nodes: readonly BgpNode[]) {
     super(parts)
     this.nodes = nodes
   }

@@ -34,6 +34,7 @@ export async function skipWithoutCluster(): Promise<string | false> {
 export interface Shown {
   readonly metadata: {
     readonly name: string
+    readonly uid: string
     readonly labels?: Readonly<Record<string, string>>
     readonly annotations?: Readonly<Record<string, string>>
     readonly resourceVersion: string

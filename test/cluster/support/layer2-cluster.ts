@@ -143,16 +143,18 @@ export class Layer2Cluster extends ControlPlane {
     for (const { speaker } of this.nodes) await speaker.start()
   }
 
-  /** Waits for the Secret with the gossip key, writes its files, and returns the key. A kubelet also starts no speaker before that. */
-  async mountKey(): Promise<string> {
+  /**
+   * Waits for the Secret with the gossip key, writes its files, and returns the key. A kubelet also starts no speaker
+   * before that. By default, all speakers read the folder.
+   */
+  async mountKey(dir = this.site.makeDir(KEY_DIR)): Promise<string> {
     const path = `/api/v1/namespaces/${NAMESPACE}/secrets/${KEY_SECRET}`
     const secret = () => this.client.request<{ data: Record<string, string> }>({ path })
     const { data } = await until('the controller makes the key', secret, PATIENCE)
     // Speakers must never see the new key without the previous one.
     const { secretkey = '', ...others } = data
     for (const [name, text] of Object.entries({ ...others, secretkey })) {
-      const file = join(this.site.dir, KEY_DIR, name)
-      await replaceFile(file, Buffer.from(text, 'base64'), { mode: 0o600 })
+      await replaceFile(join(dir, name), Buffer.from(text, 'base64'), { mode: 0o600 })
     }
     return secretkey
   }

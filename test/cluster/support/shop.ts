@@ -1,5 +1,6 @@
 // A user's view of Services in namespace `shop`: the output of kubectl, the events, and the nodes that announce a
 // Service according to their status objects.
+import assert from 'node:assert/strict'
 import { until } from '../../../tools/lab/until.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import type { ControlPlane } from './control-plane.ts'
@@ -72,10 +73,13 @@ export class Shop {
 
   /** The events of a Service, each as `type reason component message`, sorted. */
   async events(name: string): Promise<string[]> {
-    const uid = JSON.parse(await this.kubectl(`get service ${name} -o json`)).metadata.uid
-    const selector = `involvedObject.uid=${uid}`
-    const list = JSON.parse(await this.kubectl(`get events --field-selector ${selector} -o json`))
-    return (list.items as ShownEvent[]).map(printEvent).sort()
+    const service = await this.#cluster.find('Service', name)
+    assert(service, `there is no Service ${name}`)
+    const { items } = await this.#cluster.client.request<{ items: ShownEvent[] }>({
+      path: `/api/v1/namespaces/${SHOP}/events`,
+      query: { fieldSelector: `involvedObject.uid=${service.metadata.uid}` },
+    })
+    return items.map(printEvent).sort()
   }
 
   /** Waits until the events of the Service satisfy the check. */
