@@ -9,7 +9,7 @@ import { type GuestSite, objectOf, openGuestSite, servedObjects, VLAN_POOL } fro
 import { PATIENCE, type Sender } from './wire.ts'
 
 /** Without refreshes, each announcement belongs to a burst. */
-const NO_REFRESHES = '--gratuitous-arp-interval=86400'
+export const NO_REFRESHES = '--gratuitous-arp-interval=86400'
 
 export class StackedNode implements AsyncDisposable {
   readonly site: GuestSite
@@ -25,9 +25,15 @@ export class StackedNode implements AsyncDisposable {
     options: Pick<ComponentOptions, 'program'>,
     ...flags: readonly string[]
   ): Promise<StackedNode> {
-    const node = new StackedNode(await openGuestSite(['n1']))
-    await node.#connect()
+    const node = await StackedNode.on(await openGuestSite(['n1']))
     await node.site.startSpeaker('n1', [NO_REFRESHES, ...flags], options)
+    return node
+  }
+
+  /** Gives the node `n1` of this site its cables. The caller starts the speaker, with `NO_REFRESHES`. */
+  static async on(site: GuestSite): Promise<StackedNode> {
+    const node = new StackedNode(site)
+    await node.#connect()
     return node
   }
 

@@ -41,14 +41,15 @@ export class VrfSite implements AsyncDisposable {
   readonly #routers = new Map<string, Bird>()
   readonly #peers = new Map<string, object>()
 
-  /** The node has the cable of each VRF, but no VRF yet. */
-  static async open(): Promise<VrfSite> {
+  /** The node has the cable of each of these VRFs, but no VRF yet. */
+  static async open(vrfs = Object.keys(LINKS) as Vrf[]): Promise<VrfSite> {
     const version = await (process.env.TEST_FRR === 'installed' ? installedFrr() : imageFrr())
     const site = await openGuestSite(['n1'], version)
     const netns = site.net.netns('n1')
     // As on a node of Kubernetes. Otherwise the speaker rightly warns after the first packet for a former address.
     await netns.sysctl({ 'ipv4/ip_forward': 1, 'ipv6/conf/all/forwarding': 1 })
-    for (const [vrf, { ipv4, ipv6 }] of Object.entries(LINKS)) {
+    for (const vrf of vrfs) {
+      const { ipv4, ipv6 } = LINKS[vrf]
       const far = await site.net.addNetns(vrf)
       await far.ip(
         `link add eth0 up type veth peer name to-${vrf} netns ${netns.id}`,
@@ -69,8 +70,8 @@ export class VrfSite implements AsyncDisposable {
     return this.site[Symbol.asyncDispose]()
   }
 
-  async startSpeaker(): Promise<void> {
-    this.speaker = await this.site.startSpeaker('n1')
+  async startSpeaker(flags: readonly string[] = []): Promise<void> {
+    this.speaker = await this.site.startSpeaker('n1', flags)
   }
 
   ferrule(...args: readonly string[]): Promise<string> {
