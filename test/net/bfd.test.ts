@@ -16,7 +16,7 @@ const intervals = (ms: number, multiplier: number): string[] => [
 ]
 
 for (const version of await frrVersions()) {
-  suite(`BFD on ${version.name}`, { skip: skipOf(version) }, () => {
+  suite(`BFD on ${version.name}`, { skip: skipOf(version), concurrency: true }, () => {
     for (const ms of [300, 50]) {
       test(`${ms} ms × 3: the session ends when the link drops all packets, and comes back`, async () => {
         await using site = await openBfdSite(version)

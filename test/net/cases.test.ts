@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { worldOfCase } from '../support/objects/case-options.ts'
 import { worldOfFiles } from '../support/objects/world-of-files.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { type CaseReceiver, CaseReceivers } from './support/case-receivers.ts'
 import { type CaseRouter, caseRoutersOf } from './support/case-routers.ts'
 import { type Case, casesWithPeers } from './support/expectation.ts'
@@ -22,27 +22,37 @@ function routersOf({ network, routers }: Case): string {
   return JSON.stringify([network, asns])
 }
 
+/** A case mostly waits for its sessions, so several nodes share the cases. */
+const NODES = 3
+const SHARES = Map.groupBy(CASES, (_, at) => Math.floor((at * NODES) / CASES.length))
+
 for (const version of await frrVersions()) {
-  suite(`routes that neighbours receive from ${version.name}`, { skip: skipOf(version) }, () => {
-    let testbeds: Testbeds
-    const receivers = new Map<Testbed, CaseReceivers>()
-    before(async () => {
-      assertThere(version)
-      testbeds = await Testbeds.open(version)
-    })
-    after(async () => {
-      for (const one of receivers.values()) await one[Symbol.asyncDispose]()
-      await testbeds?.[Symbol.asyncDispose]()
-    })
-    for (const one of CASES) {
-      test(one.name, async () => {
-        const testbed = await testbeds.on(one.network)
-        const present = receivers.get(testbed) ?? new CaseReceivers()
-        receivers.set(testbed, present)
-        await runCase(one, testbed, present)
-      })
+  const options = { skip: skipOf(version), concurrency: NODES }
+  suite(`routes that neighbours receive from ${version.name}`, options, () => {
+    for (const [at, cases] of SHARES) {
+      suite(`node ${at + 1}`, { concurrency: 1 }, () => addTests(version, cases))
     }
   })
+}
+
+function addTests(version: FrrVersion, cases: readonly Case[]): void {
+  let testbeds: Testbeds
+  const receivers = new Map<Testbed, CaseReceivers>()
+  before(async () => {
+    testbeds = await Testbeds.open(version)
+  })
+  after(async () => {
+    for (const one of receivers.values()) await one[Symbol.asyncDispose]()
+    await testbeds?.[Symbol.asyncDispose]()
+  })
+  for (const one of cases) {
+    test(one.name, async () => {
+      const testbed = await testbeds.on(one.network)
+      const present = receivers.get(testbed) ?? new CaseReceivers()
+      receivers.set(testbed, present)
+      await runCase(one, testbed, present)
+    })
+  }
 }
 
 async function runCase(

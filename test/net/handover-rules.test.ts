@@ -1,4 +1,5 @@
-// The rules of the hand-over in the kernel, with three speakers in two racks. The drills named handover have much more.
+// Drill: handover. The rules of the hand-over in the kernel meet dead, closed and damaged connections, with three speakers
+// in two racks.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { bothOf, CLIENT } from '../nodes/support/network.ts'
@@ -6,11 +7,10 @@ import { eventually } from '../support/harness/eventually.ts'
 import {
   allReady,
   assertAlive,
+  assertEmpty,
   assertReset,
   movedTalks,
-  nft,
   skip,
-  streamThrough,
   timeout,
   withChain,
 } from './support/handover-checks.ts'
@@ -27,31 +27,6 @@ suite('the rules in the kernel', { skip }, () => {
   after(() => site?.[Symbol.asyncDispose]())
 
   const n1 = () => site.nodes.n1.netns
-  const isEmpty = async (set: string, netns = n1()) => {
-    for (const ip of ['ip', 'ip6']) {
-      assert.doesNotMatch(
-        await nft(netns, `list ${set.replace(' ', ` ${ip} ferrule `)}`),
-        /elements/,
-      )
-    }
-  }
-
-  test('a short UDP flow has no owner, and a stream keeps its node', { timeout }, async () => {
-    await site.route('n1')
-    for (const [at, address] of bothOf(ROUTED).entries()) {
-      const { send } = site.flow(address, 20_000 + at)
-      for (const _ of [1, 2]) assert.equal(await send(), 'n1')
-    }
-    await isEmpty('map owners', site.nodes.n2.netns)
-    const streams = await Promise.all(
-      bothOf(ROUTED).map((address, at) => streamThrough(site, 'n1', address, 20_002 + at)),
-    )
-    for (const heir of ['n2', 'n3'] as const) {
-      await site.route(heir)
-      for (const { send } of streams) assert.equal(await send(), 'n1')
-    }
-  })
-
   test('a connection survives on the link and in the tunnel', { timeout }, async () => {
     const talks = await movedTalks(site, 'n1', 'n2')
     await assertAlive(talks, 100_000)
@@ -67,7 +42,7 @@ suite('the rules in the kernel', { skip }, () => {
     const withOwner = await movedTalks(site, 'n1', 'n3')
     await assertAlive(withOwner)
     const talks = [...withOwner, ...(await movedTalks(site, 'n1', 'n3'))]
-    await eventually(() => isEmpty('set checked', netns))
+    await eventually(() => assertEmpty(netns, 'set checked'))
     await n1().exec(['conntrack', '--flush'])
     const onlyFirst = talks.map(
       ({ port }) => `iif eth1 tcp sport ${port} limit rate over 1/hour burst 1 packets drop`,
@@ -116,7 +91,7 @@ suite('the rules in the kernel', { skip }, () => {
           /TIME_WAIT.* sport=3000[01] /,
         )
       }
-      await isEmpty('set closing')
+      await assertEmpty(n1(), 'set closing')
     })
     await site.route('n2')
     const talks = await connect()

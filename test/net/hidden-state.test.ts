@@ -1,10 +1,10 @@
-// FRR has state that it does not print. These are the quick cases; edits.test.ts tries every field.
+// Drill: frr. FRR has state that it does not print. These are the known cases; edits.test.ts tries every field.
 
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { openRoutedNode, type RoutedNode } from './support/routed-node.ts'
+import { hasBfd, openRoutedNode, type RoutedNode } from './support/routed-node.ts'
 import { bgpPeerText } from './support/text-node.ts'
 
 const ROUTER = '192.0.2.1'
@@ -19,21 +19,6 @@ const extrasText = (line: string): string =>
     metadata: { name: 'bgpextras', namespace: 'metallb-system' },
     data: { extras: `router bgp 64513\n ${line}\n` },
   })
-
-interface Neighbor {
-  readonly bgpState: string
-  readonly updateSource?: string
-}
-
-const neighborOf = async (node: RoutedNode): Promise<Neighbor> =>
-  (await node.frr.show<Record<string, Neighbor>>('show bgp neighbors'))[ROUTER]!
-
-async function hasBfd(node: RoutedNode, source?: string): Promise<void> {
-  const { bgpState, updateSource } = await neighborOf(node)
-  const bfd = await node.frr.show<{ status: string }[]>('show bfd peers')
-  const states = [bgpState, updateSource, ...bfd.map(({ status }) => status)]
-  assert.deepEqual(states, ['Established', source, 'up'])
-}
 
 for (const version of await frrVersions()) {
   async function start(session: readonly string[], spec: object): Promise<RoutedNode> {

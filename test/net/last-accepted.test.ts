@@ -1,5 +1,5 @@
-// A mistake in an object, or the deletion of something that it names, changes nothing: not at once, and not when the speaker
-// restarts later. The router is a real one, because a session needs its password and BFD.
+// Drill: frr. A mistake in an object, or the deletion of something that it names, changes nothing: not at once, and not
+// when the speaker restarts later. The router is a real one, because a session needs its password and BFD.
 
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'

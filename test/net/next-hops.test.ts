@@ -1,11 +1,12 @@
-// A session carries both IP families, and the node's address of the other family changes. The routes must lead to the new one.
+// Drill: frr. A session carries both IP families, and the node's address of the other family changes. The routes must lead
+// to the new one.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
-import { poolText, serviceText } from '../support/objects/many-services.ts'
+import { poolText } from '../support/objects/many-services.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { openRoutedNode } from './support/routed-node.ts'
+import { dualServiceText, openRoutedNode } from './support/routed-node.ts'
 
 const objects = (
   router: string,
@@ -26,11 +27,6 @@ spec:
   dualStackAddressFamily: true
 `
 
-const SERVICE = serviceText('web', 'n1')
-  .replace('clusterIPs: [10.96.0.1]', 'clusterIPs: [10.96.0.1, "fd00::1"]')
-  .replace('ipFamilies: [IPv4]', 'ipFamilies: [IPv4, IPv6]')
-  .replace('SingleStack', 'RequireDualStack')
-
 for (const version of await frrVersions()) {
   for (const [family, router, before, now] of [
     [6, '192.0.2.1', '2001:db8:2::11/64', '2001:db8:2::111/64'],
@@ -45,7 +41,7 @@ for (const version of await frrVersions()) {
         assert.ok(hops.includes(address.split('/')[0]!), `the route leads to ${hops.join()}`)
       }
       await node.write('objects.yaml', objects(router))
-      await node.write('web.yaml', SERVICE)
+      await node.write('web.yaml', dualServiceText('web'))
       await node.start()
       await eventually(() => leadTo(before))
       // An address may leave a node again and again, as that of `ferrule vip` does.

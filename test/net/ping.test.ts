@@ -1,4 +1,5 @@
-// `--answer-ping`, judged by the output of the real ping. The router keeps its route to n1, so only the rules can stop a ping.
+// Drill: handover. `--answer-ping` in restarts, failures and moves. The router keeps its route to n1, so only the rules can
+// stop a ping.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { readFile, rename, writeFile } from 'node:fs/promises'
@@ -11,6 +12,7 @@ import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { allReady, nft, skip, timeout } from './support/handover-checks.ts'
 import { ON_LAN, openHandoverSite, ROUTED } from './support/handover-site.ts'
+import { assertClean, isReply } from './support/ping-checks.ts'
 
 /** Collects the output of a program that runs until the test ends. */
 function follow(stack: AsyncDisposableStack, netns: Netns, argv: readonly string[]): string[] {
@@ -22,8 +24,6 @@ function follow(stack: AsyncDisposableStack, netns: Netns, argv: readonly string
   return lines
 }
 
-const isReply = (line: string) => /^\d+ bytes from \S+ icmp_seq=\d+ ttl=\d+ time=\S+ ms$/.test(line)
-
 /** Waits for five new lines in a row that are replies, or that are none. */
 async function allBecome(pings: readonly string[][], state: 'answered' | 'unanswered') {
   for (const lines of pings) lines.length = 0
@@ -33,16 +33,6 @@ async function allBecome(pings: readonly string[][], state: 'answered' | 'unansw
       assert.equal(fitting.length, 5, lines.slice(-5).join('\n'))
     }
   })
-}
-
-/** Each request gets one reply from the address itself, and nothing else: no redirect, no error and no duplicate. */
-async function assertClean(from: Netns, addresses: readonly string[], ...options: string[]) {
-  for (const address of addresses) {
-    const output = await from.exec(['ping', '-n', '-c3', '-i0.02', '-W2', ...options, address])
-    const lines = output.split('\n\n')[0]!.split('\n').slice(1)
-    const replies = lines.filter((line) => isReply(line) && line.includes(` ${address}: `))
-    assert.deepEqual([lines.length, replies.length], [3, 3], output)
-  }
 }
 
 /** Prints the local address of each connection, and the text of each datagram. */

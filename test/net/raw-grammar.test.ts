@@ -1,12 +1,12 @@
 // `ferrule check` and the webhook ask a real vtysh about raw text.
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import { execa } from 'execa'
 import { checkDaemons, checkSyntax, vtyshVersion } from '../../src/frr/daemons/vtysh.ts'
 import { GrammarReview } from '../../src/webhook/grammar-review.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { configObjects, NAMESPACE, raw } from '../support/objects/build.ts'
+import { MAIN } from '../support/repository/program.ts'
 import { assertThere, frrVersions, installedFrr, skipOf } from '../support/site/frr-versions.ts'
 
 const GOOD = `hostname n1
@@ -57,9 +57,8 @@ const withText = (rawConfig: string) =>
 suite('the vtysh of this machine', { skip: skipOf(await installedFrr()) }, () => {
   test('check asks it about a rawConfig, and warns without it', async () => {
     using files = temporaryFolder({ 'a.json': JSON.stringify(withText('!\nnonsense')) })
-    const main = join(import.meta.dirname, '../../src/main.ts')
     const check = (env: Record<string, string>) =>
-      execa(process.execPath, [main, 'check', '--strict', '--objects', files.dir], {
+      execa(process.execPath, [MAIN, 'check', '--strict', '--objects', files.dir], {
         reject: false,
         env,
       })

@@ -1,4 +1,4 @@
-// FRR rejects an edit, and the speaker restarts: the router keeps its routes, and gets those of new Services.
+// Drill: frr. FRR rejects an edit, and the speaker restarts: the router keeps its routes, and gets those of new Services.
 
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'

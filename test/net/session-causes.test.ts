@@ -1,4 +1,5 @@
-// Creates causes for a session that is down, with a real router, and checks the conclusion from the answers of this FRR.
+// Drill: frr. Creates causes for a session that is down, with a real router, and checks the conclusion from the answers of
+// this FRR. one-node.test.ts follows one cause to `ferrule status`.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { DaemonLink } from '../../src/frr/daemons/daemon-links.ts'

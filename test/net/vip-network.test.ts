@@ -1,4 +1,5 @@
-// `ferrule vip` follows the network of its node, without a restart. One member runs alone at first, so no other hides a fault.
+// Drill: vip. `ferrule vip` follows the network of its node, without a restart. One member runs alone at first, so no other
+// hides a fault.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { kill } from '../../tools/lab/process.ts'

@@ -70,6 +70,13 @@ export async function allReady(site: HandoverSite): Promise<void> {
 export const nft = (netns: Netns, input: string): Promise<string> =>
   netns.exec(['nft', '-f', '-'], { input })
 
+/** `set` is the type and the name of a set or a map in Ferrule's tables, such as `map owners`. */
+export async function assertEmpty(netns: Netns, set: string): Promise<void> {
+  for (const ip of ['ip', 'ip6']) {
+    assert.doesNotMatch(await nft(netns, `list ${set.replace(' ', ` ${ip} ferrule `)}`), /elements/)
+  }
+}
+
 /** Adds a chain to the machine's firewall for a while. */
 export async function withChain(netns: Netns, chain: string): Promise<AsyncDisposable> {
   await nft(netns, `table inet trial { chain trial { type filter hook ${chain}; }; }`)

@@ -1,6 +1,8 @@
 // A node with FRR, a controller and a speaker that read a folder, and an FRR as its router on the same LAN. For tests of
 // sessions that need a password, BFD or both IP families, which the receiver of `whole-node.ts` does not have.
 
+import assert from 'node:assert/strict'
+import { serviceText } from '../../support/objects/many-services.ts'
 import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { buildSite } from '../../support/site/site.ts'
 import { openRejectingProxy } from './rejecting-proxy.ts'
@@ -65,6 +67,27 @@ export const openRoutedNode = (
       },
     }
   })
+
+interface Neighbor {
+  readonly bgpState: string
+  readonly updateSource?: string
+}
+
+/** Asserts that the node's IPv4 session is up with this configured source address, and has exactly one BFD session. */
+export async function hasBfd({ frr }: RoutedNode, source?: string): Promise<void> {
+  const neighbors = await frr.show<Record<string, Neighbor>>('show bgp neighbors')
+  const { bgpState, updateSource } = neighbors['192.0.2.1']!
+  const bfd = await frr.show<{ status: string }[]>('show bfd peers')
+  const states = [bgpState, updateSource, ...bfd.map(({ status }) => status)]
+  assert.deepEqual(states, ['Established', source, 'up'])
+}
+
+/** A Service with both IP families. */
+export const dualServiceText = (name: string): string =>
+  serviceText(name, 'n1')
+    .replace('clusterIPs: [10.96.0.1]', 'clusterIPs: [10.96.0.1, "fd00::1"]')
+    .replace('ipFamilies: [IPv4]', 'ipFamilies: [IPv4, IPv6]')
+    .replace('SingleStack', 'RequireDualStack')
 
 interface RouterTable {
   readonly routes?: Readonly<

@@ -70,7 +70,7 @@ export const RUN_BY: readonly Elsewhere[] = [
     test: 'test/kube/explain.test.ts',
     says: "['status', '--cluster']",
   },
-  { lines: /-c speaker -- ferrule status$/, test: 'test/net/status.test.ts', says: "'status'" },
+  { lines: /-c speaker -- ferrule status$/, test: 'test/net/one-node.test.ts', says: "'status'" },
   {
     lines: /-c speaker -- ferrule explain/,
     test: 'test/kube/explain.test.ts',

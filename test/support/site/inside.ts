@@ -10,7 +10,7 @@ import type { Netns } from '../../../tools/lab/netns.ts'
 const setns = koffi.load(null).func('setns', 'int', ['int', 'int'])
 const HOME = openSync('/proc/self/ns/net', 'r')
 
-/** The main thread stays in the namespace until the result is disposed of. Do not wait in between. */
+/** The main thread stays in the namespace until the result is disposed of. All code that runs in between is there, too. */
 export function inside(netns: Netns): Disposable {
   const fd = openSync(`/run/netns/${netns.id}`, 'r')
   assert.equal(setns(fd, 0), 0)
