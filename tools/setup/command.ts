@@ -4,6 +4,7 @@
 import { describe } from '../../src/net/describe.ts'
 import { booleanFlag, parseFlags, UsageError } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
+import { etcdDir, findEtcd, installEtcd, WANTED_ETCD } from './etcd.ts'
 import {
   type FrrSuite,
   frrRoot,
@@ -22,6 +23,7 @@ import {
   type Purpose,
   whyNoInstall,
 } from './packages.ts'
+import { whyNoSuites } from './suite-packages.ts'
 
 const flags = {
   check: booleanFlag('Install nothing. Only list what is missing.'),
@@ -34,7 +36,7 @@ export const help: CommandHelp = {
   about: [
     'Installs the programs that the demo and the tests need and this machine lacks. It starts no service.',
     '"setup demo" installs FRR, BIRD, iproute2, ping and arping.',
-    '"setup test" adds what "make test" needs: etcd, Docker and others as Debian packages. It also unpacks the FRR of the images and a user-mode Linux into your cache directory.',
+    '"setup test" adds what "make test" needs: Docker and others as Debian packages. It also unpacks the FRR of the images, etcd 3.5 and a user-mode Linux into your cache directory.',
     '"setup drills", or "setup" alone, adds Chromium, a registry, qemu and FRR 10.3.',
     'The tests fetch Kubernetes and Helm themselves, with micromamba or Go.',
   ],
@@ -53,7 +55,7 @@ export async function setup(args: string[], signal: AbortSignal): Promise<number
   const lacking = [await packages(purpose, given.check)]
   signal.throwIfAborted()
   if (purpose !== 'demo' && !given.noFrr10) lacking.push(...(await frrs(purpose, given.check)))
-  if (purpose !== 'demo') lacking.push(await guest(given.check))
+  if (purpose !== 'demo') lacking.push(await etcd(given.check), await guest(given.check))
   const missing = lacking.filter((line) => line !== undefined)
   for (const line of missing) say(`missing: ${line}`)
   if (missing.length === 0) say('everything is there')
@@ -105,6 +107,15 @@ async function unpackFrr(suite: FrrSuite, checkOnly: boolean): Promise<string | 
     (checkOnly ? 'not unpacked, only checked' : await whyNoFrrRoot()) ??
     (await failureOf(installFrrRoot(root, suite, say)))
   return why && `FRR 10 in ${root} (for tests against the newer FRR): ${why}`
+}
+
+async function etcd(checkOnly: boolean): Promise<string | undefined> {
+  if (await findEtcd(process.env)) return undefined
+  const dir = etcdDir(process.env)
+  const why =
+    (checkOnly ? 'not unpacked, only checked' : await whyNoSuites()) ??
+    (await failureOf(installEtcd(dir, say)))
+  return why && `${WANTED_ETCD}, in PATH or in ${dir} (for API servers in tests): ${why}`
 }
 
 async function guest(checkOnly: boolean): Promise<string | undefined> {

@@ -1,11 +1,11 @@
 // Unpacks Debian's user-mode Linux, a kernel that runs as a process. It has VLANs, bonds, VRFs, IPVS and netem, which the
 // kernels of many test machines lack. test/guest/run.ts starts it.
-import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
+import { mkdir, readdir, rename } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { cacheDir } from './cache-dir.ts'
 import { anyExists } from './packages.ts'
-import { downloadPackages, whyNoSuites } from './suite-packages.ts'
+import { unpackPackages, whyNoSuites } from './suite-packages.ts'
 
 /** Linux 6.1. One suite for all machines, because later kernels take other options to mount the host's files. */
 const SUITE = 'bookworm'
@@ -25,26 +25,16 @@ export const hasGuest = (dir: string): Promise<boolean> => anyExists([guestFiles
 /** Why the kernel cannot be unpacked here; undefined when it can. */
 export async function whyNoGuest(): Promise<string | undefined> {
   if (process.arch !== 'x64') return 'Debian builds it only for x86'
-  if (process.getuid?.() !== 0) return 'downloading it needs root'
   return await whyNoSuites()
 }
 
 /** All or nothing. */
 export async function installGuest(dir: string, say: (line: string) => void): Promise<void> {
   say('user-mode Linux: downloading and unpacking')
-  await mkdir(dirname(dir), { recursive: true })
-  const work = await mkdtemp(`${dir}.new-`)
-  await using _ = { [Symbol.asyncDispose]: () => rm(work, { recursive: true, force: true }) }
-  const fresh = join(work, 'root')
-  const debs = await downloadPackages(work, { suite: SUITE, names: NAMES })
-  // The kernel runs with the C library of this machine.
-  for (const deb of debs.filter((path) => NAMES.includes(basename(path).split('_')[0]!))) {
-    await execa('dpkg-deb', ['-x', deb, fresh])
-  }
-  const { modules } = guestFiles(fresh)
-  await mkdir(dirname(modules), { recursive: true })
-  await rename(join(fresh, 'usr/lib/uml/modules'), modules)
-  await execa('/sbin/depmod', ['--basedir', fresh, ...(await readdir(modules))])
-  // Another setup may have finished first.
-  if (!(await hasGuest(dir))) await rename(fresh, dir)
+  await unpackPackages(dir, { suite: SUITE, names: NAMES }, async (fresh) => {
+    const { modules } = guestFiles(fresh)
+    await mkdir(dirname(modules), { recursive: true })
+    await rename(join(fresh, 'usr/lib/uml/modules'), modules)
+    await execa('/sbin/depmod', ['--basedir', fresh, ...(await readdir(modules))])
+  })
 }

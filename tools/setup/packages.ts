@@ -78,12 +78,6 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'test',
   },
   {
-    package: 'etcd-server',
-    files: ['/usr/bin/etcd'],
-    for: 'a Kubernetes API server in tests',
-    purpose: 'test',
-  },
-  {
     package: 'docker.io',
     files: DOCKERD,
     for: 'building the images and running them',

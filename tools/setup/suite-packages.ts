@@ -1,12 +1,14 @@
 // Downloads packages of any Debian suite, for programs that tests unpack into the cache. apt resolves and verifies them with a
 // state of its own. They are never installed: the machine's packages stay as they are, and no maintainer script runs.
-import { mkdir, readdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { execa } from 'execa'
 import { DEBIAN, debianMirror } from './debian-archive.ts'
 import { anyExists, apt, KEYRING } from './packages.ts'
 
 /** Why this machine cannot download such packages; undefined when it can. */
 export async function whyNoSuites(): Promise<string | undefined> {
+  if (process.getuid?.() !== 0) return 'downloading it needs root'
   if (!(await anyExists(['/usr/bin/apt-get']))) return 'there is no apt-get on this machine'
   if (!(await anyExists([KEYRING]))) return `${KEYRING} is missing (package debian-archive-keyring)`
   return undefined
@@ -28,6 +30,28 @@ export async function downloadPackages(
   const dir = join(work, 'cache/archives')
   const files = (await readdir(dir)).filter((name) => name.endsWith('.deb'))
   return files.sort().map((name) => join(dir, name))
+}
+
+/**
+ * Unpacks the packages without their dependencies, so their programs run with the C library of this machine. All or
+ * nothing: `dir` appears only after `finish` has completed or checked the unpacked files.
+ */
+export async function unpackPackages(
+  dir: string,
+  packages: SuitePackages,
+  finish: (fresh: string) => Promise<void>,
+): Promise<void> {
+  await mkdir(dirname(dir), { recursive: true })
+  const work = await mkdtemp(`${dir}.new-`)
+  await using _ = { [Symbol.asyncDispose]: () => rm(work, { recursive: true, force: true }) }
+  const fresh = join(work, 'root')
+  for (const deb of await downloadPackages(work, packages)) {
+    const [name = ''] = basename(deb).split('_')
+    if (packages.names.includes(name)) await execa('dpkg-deb', ['-x', deb, fresh])
+  }
+  await finish(fresh)
+  // Another setup may have finished first.
+  if (!(await anyExists([dir]))) await rename(fresh, dir)
 }
 
 /** Options for an apt that takes no package for installed, so that it downloads every dependency. */

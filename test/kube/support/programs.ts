@@ -1,11 +1,13 @@
-// Provides the programs of Kubernetes, Helm and etcd: from this machine, else from conda-forge, else built with Go.
+// Provides the programs of Kubernetes and Helm: from this machine, else from conda-forge, else built with Go.
 // Tests only look for them. The runner installs them first, and so does `node test/kube/install-programs.ts`.
+// etcd comes from `npm run setup`.
 import { existsSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { execa } from 'execa'
 import { holdLock } from '../../../tools/lab/process.ts'
 import { cacheDir } from '../../../tools/setup/cache-dir.ts'
+import { findEtcd, WANTED_ETCD } from '../../../tools/setup/etcd.ts'
 import { whyNoGo } from '../../../tools/setup/packages.ts'
 import { skipOutsideCi } from '../../support/harness/skip.ts'
 import { buildCommand } from '../../support/repository/go-build.ts'
@@ -35,15 +37,15 @@ export const skipWithoutNodePrograms = async () =>
   (await skipWithoutControllers()) || (await skipWithout('kubelet', 'kube-proxy'))
 
 function adviceFor(name: Name, env: Env): string {
-  if (name === 'etcd') return 'there is no etcd: run npm run setup'
+  if (name === 'etcd') return `there is no ${WANTED_ETCD}: run npm run setup`
   const { minor } = releaseOf(name, env)
   return `there is no ${name} ${minor}: put it into PATH, or install micromamba or Go and run make test`
 }
 
 async function findProgram(name: Name, env: Env): Promise<string | undefined> {
+  if (name === 'etcd') return await findEtcd(env)
   const dirs = [env.KUBEBUILDER_ASSETS, ...(env.PATH?.split(delimiter) ?? [])]
   const own = dirs.flatMap((dir) => (dir ? [join(dir, name)] : [])).filter(existsSync)
-  if (name === 'etcd') return own[0]
   const release = releaseOf(name, env)
   for (const path of own) {
     const { stdout } = await execa(path, release.versionArgs, { reject: false })
