@@ -1,5 +1,5 @@
 // The permissions of containers and accounts in the manifests: each has a comment with its reason,
-// and none is more than the code needs. test/kube/manifests-permissions.test.ts asks a real
+// and none is more than the code needs. test/kube/suites/permissions.ts asks a real
 // API server.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

@@ -1,5 +1,5 @@
 // The effect of Ferrule's manifests on a plain MetalLB installation: which objects they replace,
-// and which remain. test/kube/metallb-replacement.test.ts asks an API server.
+// and which remain. test/kube/suites/metallb-replacement.ts asks an API server.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { installed, type Manifest } from './support/installation/manifests.ts'

@@ -2,20 +2,20 @@
 // same passwords to FRR, an API server and the running processes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { execa } from 'execa'
 import { temporaryFolder } from './support/harness/folder.ts'
+import { runCommand } from './support/harness/run-command.ts'
 import { runCount } from './support/harness/seed.ts'
 import { filesOf, findLeaks, plantPasswords } from './support/objects/drawn-passwords.ts'
-import { MAIN } from './support/repository/program.ts'
 
-test('no command prints a password of a folder, unless render is asked to', async () => {
+test('no command prints a password of a folder, unless render is asked to', async (t) => {
   const planted = await plantPasswords(runCount({ usual: 40, all: 200 }))
   using folder = temporaryFolder(filesOf(planted))
+  // Without vtysh, which would run twice for each text.
+  t.mock.property(process, 'env', { ...process.env, PATH: folder.dir })
   const outputOf = async (command: string): Promise<[string, string]> => {
-    const argv = [MAIN, ...command.split(' '), '--objects', folder.dir]
-    // Without vtysh, which would run twice for each text.
-    const options = { all: true, reject: false, env: { PATH: folder.dir } } as const
-    const { all } = await execa(process.execPath, argv, options)
+    const [name = '', ...args] = command.split(' ')
+    const { stdout, stderr } = await runCommand(name, ...args, '--objects', folder.dir)
+    const all = `${stdout}\n${stderr}`
     assert.match(all, /drawn-\d+/, command)
     return [command, all]
   }

@@ -1,4 +1,4 @@
-// Uses a fake API server. test/kube/webhook.test.ts does the same with a real one.
+// Uses a fake API server. test/kube/suites/webhook.ts does the same with a real one.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

@@ -1,5 +1,5 @@
 // Runs the webhook beside a fake API server, and checks its objects, its certificate, its readiness and its log.
-// In test/kube/webhook.test.ts a real API server calls the webhook.
+// In test/kube/suites/webhook.ts a real API server calls the webhook.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'

@@ -1,5 +1,5 @@
 // Proves that a folder and a cluster behave the same as sources. The API server is a fake;
-// `test/kube/source.test.ts` uses a real one.
+// `test/kube/suites/source.ts` uses a real one.
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { stringify } from 'yaml'

@@ -7,6 +7,7 @@ import { connect } from 'node:net'
 import { after, before, test } from 'node:test'
 import { connect as connectTls } from 'node:tls'
 import { eventually } from '../../test/support/harness/eventually.ts'
+import { runCount } from '../../test/support/harness/seed.ts'
 import { closed } from '../../test/support/sockets/closed.ts'
 import { renewCertificates } from './certs.ts'
 import { convert } from './convert.ts'
@@ -177,9 +178,11 @@ test('an object with tens of thousands of mistakes is refused', async () => {
   assert.equal(await ask(PATH, reviewOf({ nodeSelectors })), 200)
 })
 
-test('a thousand reviews, fifty at a time, are all answered', async () => {
+const REVIEWS = runCount({ usual: 200, all: 1000 })
+
+test(`${REVIEWS} reviews, fifty at a time, are all answered`, async () => {
   const agent = new Agent({ keepAlive: true, maxSockets: 50 })
-  const asked = Array.from({ length: 1000 }, () => ask(PATH, '{}', { agent }))
+  const asked = Array.from({ length: REVIEWS }, () => ask(PATH, '{}', { agent }))
   assert.deepEqual([...new Set(await Promise.all(asked))], [400])
   agent.destroy()
   assert.deepEqual(failures, [])

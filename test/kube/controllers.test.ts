@@ -1,41 +1,30 @@
 // Runs several controllers as processes at a real API server. One leads and allocates addresses, and all serve the
-// webhook. When the leader ends, or is killed while it handles many Services, every Service keeps its own address.
+// webhook. When the leader ends, every Service keeps its address. controller-failures.test.ts stops and kills the leader.
 
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
-import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
 import { story } from '../support/harness/story.ts'
-import { type ApiServer, startApiServer } from './support/api-server.ts'
+import { assertNoDeprecatedApi } from './suites/deprecated-apis.ts'
+import { assertReplacesMetallb } from './suites/metallb-replacement.ts'
+import type { ApiServer } from './support/api-server.ts'
+import {
+  addressByService,
+  addressesIn,
+  assertKept,
+  installForControllers,
+  POOL,
+  servicesFrom,
+  TAKEOVER_MS,
+} from './support/controller-cluster.ts'
 import { CALLS_LOCALHOST, Controllers } from './support/controllers.ts'
 import { skipWithoutKube } from './support/programs.ts'
-
-const ROOT = join(import.meta.dirname, '../..')
-const SERVICES = 500
-/** A stand-by that has just started takes over 15 s after the last renewal of the Lease. */
-const TAKEOVER_MS = 60_000
-
-const POOL = `
-apiVersion: metallb.io/v1beta1
-kind: IPAddressPool
-metadata: { name: pool, namespace: metallb-system }
-spec: { addresses: [192.0.2.0/24, 198.51.100.0/22] }
-`
-const servicesFrom = (first: number, count: number): string =>
-  Array.from({ length: count }, (_, at) => serviceText(`web-${first + at}`)).join('---\n')
-
-const serviceText = (name: string) => `
-apiVersion: v1
-kind: Service
-metadata: { name: ${name}, namespace: default }
-spec: { type: LoadBalancer, ports: [{ port: 80 }] }
-`
+import { shareServer } from './support/shared-server.ts'
 
 suite('two controllers', { skip: await skipWithoutKube() }, () => {
-  const folder = temporaryFolder()
+  const shared = shareServer({ flags: CALLS_LOCALHOST })
   let server: ApiServer
   let controllers: Controllers
   const webhookPorts = new Map<string, number>()
@@ -43,62 +32,42 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
   const { step, runSteps } = story()
   test('all steps pass, in order', runSteps)
 
-  before(async () => {
-    server = await startApiServer({ dir: folder.dir, flags: CALLS_LOCALHOST })
-    await server.installCrds()
-    await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
-    for (const file of ['certificate', 'service', 'validation']) {
-      await server.kubectl('apply', '-f', join(ROOT, `manifests/webhook/${file}.yaml`))
-    }
-    await server.apply(POOL)
+  before(() => {
+    server = shared().server
     controllers = new Controllers(server)
-    for (const name of ['one', 'two']) webhookPorts.set(name, await controllers.start(name))
   })
-  after(async () => {
-    await controllers?.[Symbol.asyncDispose]()
-    await server?.[Symbol.asyncDispose]()
-    folder[Symbol.dispose]()
-  })
+  after(() => controllers?.[Symbol.asyncDispose]())
 
   const get = async (...args: string[]) => (await server.kubectl('get', ...args)).trim()
   const leader = () => controllers.leader()
-  const addresses = async (): Promise<string[]> => {
-    const ip = 'jsonpath={range .items[*]}{.status.loadBalancer.ingress[0].ip}{"\\n"}{end}'
-    return (await get('services', '-n', 'default', '-o', ip)).split('\n').filter(Boolean)
-  }
-  /** Name of the Service → its address, at present. */
-  const addressByService = async (): Promise<Map<string, string>> => {
-    const ip = '{.metadata.name} {.status.loadBalancer.ingress[*].ip}{"\\n"}'
-    const lines = await get(
-      'services',
-      '-n',
-      'default',
-      '-o',
-      `jsonpath={range .items[*]}${ip}{end}`,
-    )
-    const pairs = lines.split('\n').map((line) => line.split(' ') as [string, string])
-    return new Map(pairs.filter(([, address]) => address))
-  }
-  /** Checks that Services kept the addresses that they had, and that no two Services have the same one. */
-  async function assertKept(before: ReadonlyMap<string, string>): Promise<void> {
-    const now = await addressByService()
-    for (const [name, address] of before) assert.equal(now.get(name), address, name)
-    assert.equal(new Set(now.values()).size, now.size, 'no two Services have the same address')
-  }
+
+  step('the API server accepts the replacement of each object of MetalLB', () =>
+    assertReplacesMetallb(shared()),
+  )
+
+  step('both controllers become ready', async () => {
+    await installForControllers(server)
+    for (const name of ['one', 'two']) webhookPorts.set(name, await controllers.start(name))
+  })
+
+  step('no process and no command of Ferrule requests a deprecated API', () =>
+    assertNoDeprecatedApi(shared()),
+  )
 
   step(
     'one controller leads: it allocates addresses, counts the pool and writes events',
     async () => {
       await eventually(leader, TAKEOVER_MS)
-      await server.apply(servicesFrom(0, 1))
-      await eventually(async () => assert.deepEqual(await addresses(), ['192.0.2.0']))
+      await server.apply(`${POOL}---${servicesFrom(0, 1)}`)
+      await eventually(async () => assert.deepEqual(await addressesIn(shared()), ['192.0.2.0']))
       await eventually(async () => {
         const assigned = ['-o', 'jsonpath={.status.assignedIPv4} {.status.availableIPv4}']
         assert.equal(
           await get('ipaddresspool', 'pool', '-n', 'metallb-system', ...assigned),
           '1 1279',
         )
-        const events = await get('events', '-n', 'default', '-o', 'jsonpath={.items[*].reason}')
+        const about = ['-n', 'default', '--field-selector=involvedObject.name=web-0']
+        const events = await get('events', ...about, '-o', 'jsonpath={.items[*].reason}')
         assert.match(events, /IPAllocated/)
       })
     },
@@ -155,57 +124,16 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
   step(
     'when the leader ends normally, it releases the Lease at once, and all addresses stay',
     async () => {
-      const before = await addressByService()
+      const before = await addressByService(shared())
       const first = await leader()
       const ended = controllers.end(first, 'SIGTERM')
       await server.apply(servicesFrom(1, 1))
       await ended
       await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
       await eventually(async () => {
-        assert.equal((await addresses()).length, 2)
+        assert.equal((await addressesIn(shared())).length, 2)
       }, TAKEOVER_MS)
-      await assertKept(before)
-    },
-  )
-
-  step(
-    'a leader that was stopped and continues gives no address that the next leader has given',
-    async () => {
-      await controllers.start('four')
-      const first = await leader()
-      controllers.signal(first, 'SIGSTOP')
-      await server.apply(servicesFrom(1000, 10))
-      await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
-      const before = await addressByService()
-      await server.apply(servicesFrom(1010, 10))
-      controllers.signal(first, 'SIGCONT')
-      await eventually(async () => assert.equal((await addresses()).length, 22), TAKEOVER_MS)
-      await assertKept(before)
-      const names = Array.from({ length: 20 }, (_, at) => `web-${1000 + at}`)
-      await server.kubectl('delete', 'service', '-n', 'default', ...names)
-      await controllers.end(first, 'SIGTERM')
-    },
-  )
-
-  step(
-    'when the leader is killed while Services are created, each Service gets its own address',
-    async () => {
-      await controllers.start('three')
-      const first = await leader()
-      await server.apply(servicesFrom(2, SERVICES / 2))
-      const before = await eventually(async () => {
-        const some = await addressByService()
-        assert.ok(some.size > 2, 'the leader has handled some of the new Services')
-        return some
-      }, TAKEOVER_MS)
-      const killed = controllers.end(first, 'SIGKILL')
-      await server.apply(servicesFrom(2 + SERVICES / 2, SERVICES / 2))
-      await killed
-      await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
-      await eventually(async () => {
-        assert.equal((await addresses()).length, SERVICES + 2)
-      }, TAKEOVER_MS)
-      await assertKept(before)
+      await assertKept(shared(), before)
     },
   )
 })

@@ -1,4 +1,4 @@
-// Says which part of a cluster rejects each mistake of inputs/: the CRD, the webhook or none. test/kube/admission.test.ts
+// Says which part of a cluster rejects each mistake of inputs/: the CRD, the webhook or none. test/kube/suites/admission.ts
 // checks this with a real API server.
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'

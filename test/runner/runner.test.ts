@@ -42,11 +42,11 @@ test('every part of the drills has jobs', () => {
 })
 
 test('the drills repeat a file with the other versions of FRR and of the API server', () => {
-  assert.deepEqual(namesFor('drills', 'net/bfd.', 'kube/source.'), [
+  assert.deepEqual(namesFor('drills', 'net/bfd.', 'kube/api-server.'), [
     'test/net/bfd.test.ts TEST_FRR=installed',
     'test/net/bfd.test.ts TEST_FRR=trixie',
-    'test/kube/source.test.ts TEST_KUBE=oldest',
-    'test/kube/source.test.ts TEST_KUBE=newest',
+    'test/kube/api-server.test.ts TEST_KUBE=oldest',
+    'test/kube/api-server.test.ts TEST_KUBE=newest',
   ])
   const installed = setUpFor(jobsFor('drills', 'kube')).map(({ env }) => env.TEST_KUBE)
   assert.deepEqual(installed.filter(Boolean), ['oldest', 'newest'])

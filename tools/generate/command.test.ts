@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { parse } from 'yaml'
-import { read } from '../../test/support/repository/source.ts'
-import { generatedFiles, staleFiles, writeChanges } from './command.ts'
+import { find, read } from '../../test/support/repository/source.ts'
+import { staleFiles, writeChanges } from './command.ts'
 import { DEFINITIONS } from './definitions.ts'
 
 const never = new AbortController().signal
@@ -63,13 +63,12 @@ test('an aborted signal stops the writing', async () => {
   await assert.rejects(writeChanges(files.root, changes, AbortSignal.abort()), /aborted/)
 })
 
-test('generated paths are distinct, and each CRD is valid YAML at the path of its name', async () => {
-  const files = await generatedFiles()
-  assert.equal(new Set(files.map(({ path }) => path)).size, files.length)
-  const crds = files.filter(({ path }) => path.startsWith('manifests/crds/'))
-  assert.equal(crds.length, DEFINITIONS.length)
-  for (const { path, content } of crds) {
-    const { metadata } = parse(content)
+// test/tidy.test.ts proves that these are the generated files.
+test('each CRD is valid YAML at the path of its name', () => {
+  const paths = find('manifests/crds/*_*.yaml')
+  assert.equal(paths.length, DEFINITIONS.length)
+  for (const path of paths) {
+    const { metadata } = parse(read(path))
     const [plural, ...group] = metadata.name.split('.')
     assert.equal(path, `manifests/crds/${group.join('.')}_${plural}.yaml`)
   }

@@ -7,48 +7,62 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { parse, stringify } from 'yaml'
 import {
-  configurationBundles,
-  definitionBundles,
-  type JsonPatchStep,
-} from '../../../src/webhook/ca-bundle.ts'
+  getSecret,
+  patchWhereNeeded,
+  saveSecret,
+} from '../../../src/controller/certificate-store.ts'
+import type { Client } from '../../../src/kube/client/client.ts'
+import { configurationBundles, definitionBundles } from '../../../src/webhook/ca-bundle.ts'
 import {
-  type CertificateData,
   type CertificateStore,
   ensureCertificate,
   renewCertificates,
-  type StoredCertificate,
 } from '../../../src/webhook/certs.ts'
 import { convert } from '../../../src/webhook/convert.ts'
 import { type AdmissionContext, reviewWrite } from '../../../src/webhook/review.ts'
 import { openWebhook, type Webhook } from '../../../src/webhook/server.ts'
 import type { Login } from './access.ts'
-import type { ApiServer } from './api-server.ts'
+import { APPLY, type ApiServer } from './api-server.ts'
+import type { SharedServer } from './shared-server.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../../manifests')
 const NAMESPACE = 'metallb-system'
 export const CONFIGURATION = 'metallb-webhook-configuration'
+export const CONFIGURATION_PATH = `/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/${CONFIGURATION}`
+export const crdPath = (name: string): string =>
+  `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`
+const NO_CERTIFICATE = { 'ca.crt': '', 'ca.key': '', 'tls.crt': '', 'tls.key': '' }
 const CONVERTED = ['bgppeers.metallb.io', 'addresspools.metallb.io']
 /** The API server calls the webhook by this name. */
 export const DNS_NAME = 'localhost'
+
+export interface WebhookConfiguration {
+  readonly metadata: { readonly resourceVersion: string }
+  readonly webhooks: readonly {
+    readonly clientConfig: {
+      readonly caBundle?: string
+      readonly service?: { readonly path: string }
+    }
+  }[]
+}
 
 export interface Admission extends AsyncDisposable {
   readonly store: CertificateStore
   readonly webhook: Webhook
 }
 
-/** `readWorld` returns the objects in the cluster, for each review. `failures` collects the webhook's errors. */
+/**
+ * The server must have the CRDs and the namespace. `readWorld` returns the objects in the cluster, for each review.
+ * `failures` collects the webhook's errors.
+ */
 export async function openAdmission(
-  server: ApiServer,
+  { server, admin }: SharedServer,
   readWorld: () => AdmissionContext,
   failures: unknown[],
 ): Promise<Admission> {
-  await server.kubectl('apply', '--server-side', '-f', join(MANIFESTS, 'crds'))
-  await server.crdsEstablished()
-  await server.kubectl('create', 'namespace', NAMESPACE)
-  await server.kubectl('apply', '-f', join(MANIFESTS, 'webhook/certificate.yaml'))
+  await server.kubectl(...APPLY, '-f', join(MANIFESTS, 'webhook/certificate.yaml'))
   // The port is known only when the webhook listens, and it cannot listen without a certificate.
-  const noCertificate = { 'ca.crt': '', 'ca.key': '', 'tls.crt': '', 'tls.key': '' }
-  const first = renewCertificates(Date.now(), noCertificate, DNS_NAME)
+  const first = renewCertificates(Date.now(), NO_CERTIFICATE, DNS_NAME)
   const webhook = await openWebhook(
     {
       host: '127.0.0.1',
@@ -67,7 +81,7 @@ export async function openAdmission(
     },
   )
   await register(server, webhook.port)
-  const store = storeIn(server)
+  const store = storeIn(admin)
   webhook.use(await ensureCertificate(store, { now: Date.now(), dnsName: DNS_NAME }))
   return { store, webhook, [Symbol.asyncDispose]: () => webhook[Symbol.asyncDispose]() }
 }
@@ -88,45 +102,21 @@ async function register(server: ApiServer, port: number): Promise<void> {
   }
 }
 
-/** Does with kubectl what the controller's own store does with its API client. */
-function storeIn(server: ApiServer): CertificateStore {
-  const readJson = async (...what: string[]) =>
-    JSON.parse(await server.kubectl('get', ...what, '-o', 'json'))
-  const secret = ['secret', 'metallb-webhook-cert', '-n', NAMESPACE]
-  const patch = async (what: readonly string[], steps: readonly JsonPatchStep[]) => {
-    if (steps.length === 0) return
-    const how = ['--type=json', '--field-manager=MetalLB', '-p', JSON.stringify(steps)]
-    await server.kubectl('patch', ...what, ...how)
-  }
+function storeIn(client: Client): CertificateStore {
+  const place = { namespace: NAMESPACE, name: 'metallb-webhook-cert' }
   return {
     readSecret: async () => {
-      const { data = {}, metadata } = await readJson(...secret)
-      const decoded = (key: keyof CertificateData) => atob(data[key] ?? '')
-      return {
-        data: {
-          'ca.crt': decoded('ca.crt'),
-          'ca.key': decoded('ca.key'),
-          'tls.crt': decoded('tls.crt'),
-          'tls.key': decoded('tls.key'),
-        },
-        resourceVersion: metadata.resourceVersion,
-      }
+      const { data, resourceVersion } = (await getSecret(client, place))!
+      return { data: { ...NO_CERTIFICATE, ...data }, resourceVersion: resourceVersion! }
     },
-    writeSecret: async ({ data, resourceVersion }: StoredCertificate) => {
-      const encoded = Object.entries(data).map(([key, value]) => [key, btoa(value)])
-      const body = { metadata: { resourceVersion }, data: Object.fromEntries(encoded) }
-      await server.kubectl('patch', ...secret, '--type=merge', '-p', JSON.stringify(body))
-      return true
-    },
+    writeSecret: ({ data, resourceVersion }) =>
+      saveSecret(client, place, { data: { ...data }, resourceVersion }),
     patchCaBundle: async (wanted) => {
-      const configuration = ['validatingwebhookconfiguration', CONFIGURATION]
-      await patch(
-        configuration,
-        configurationBundles.patch(await readJson(...configuration), wanted),
+      await patchWhereNeeded(client, CONFIGURATION_PATH, (object) =>
+        configurationBundles.patch(object, wanted),
       )
       for (const name of CONVERTED) {
-        const crd = ['crd', name]
-        await patch(crd, definitionBundles.patch(await readJson(...crd), wanted))
+        await patchWhereNeeded(client, crdPath(name), (crd) => definitionBundles.patch(crd, wanted))
       }
     },
   }

@@ -120,6 +120,21 @@ export class ApiServer implements AsyncDisposable {
     await this.start()
   }
 
+  /** Makes a backup of etcd. The result restores it: every connection breaks, and resource versions go back. */
+  async backUp(): Promise<() => Promise<void>> {
+    const { etcd } = this.#parts
+    await etcd.backUp()
+    return async () => {
+      await this.stop('SIGKILL')
+      await etcd.restore()
+      await this.start()
+    }
+  }
+
+  etcdVersion(): Promise<string> {
+    return this.#parts.etcd.version()
+  }
+
   /** Writes an object as JSON straight into etcd. The server neither checks nor completes it. */
   store(key: string, json: string): Promise<void> {
     return this.#parts.etcd.put(key, json)

@@ -1,6 +1,6 @@
 // One etcd for one API server. It listens on a Unix socket in its directory, so it needs no free port, and works
 // from every network namespace.
-import { rm } from 'node:fs/promises'
+import { cp, rename, rm } from 'node:fs/promises'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
@@ -10,6 +10,8 @@ import { Daemon } from './daemon.ts'
 // etcd requires `host:port` even for a Unix socket, and uses the pair as a relative path.
 const CLIENTS = 'etcd.sock:1'
 const MEMBERS = 'member.sock:1'
+const DATA = 'etcd'
+const BACKUP = 'etcd-backup'
 const FORCE = { force: true }
 
 export interface EtcdOptions {
@@ -20,11 +22,13 @@ export interface EtcdOptions {
 
 export class Etcd {
   readonly #daemon: Daemon
+  readonly #dir: string
   readonly #sockets: readonly [string, string]
 
   constructor({ dir, program, netns }: EtcdOptions) {
     const argv = [program, ...FLAGS]
     this.#daemon = new Daemon({ name: 'etcd', dir, argv, netns })
+    this.#dir = dir
     this.#sockets = [join(dir, CLIENTS), join(dir, MEMBERS)]
   }
 
@@ -42,6 +46,24 @@ export class Etcd {
 
   stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     return this.#daemon.stop(signal)
+  }
+
+  /** The version of the running program. */
+  async version(): Promise<string> {
+    return (await this.#post('/v3/maintenance/status')).version ?? ''
+  }
+
+  /** Copies the data while the program stands still. The copy is what a crash would leave. */
+  async backUp(): Promise<void> {
+    this.#daemon.signal('SIGSTOP')
+    await cp(join(this.#dir, DATA), join(this.#dir, BACKUP), { recursive: true })
+    this.#daemon.signal('SIGCONT')
+  }
+
+  /** The program must not run. */
+  async restore(): Promise<void> {
+    await rm(join(this.#dir, DATA), { recursive: true })
+    await rename(join(this.#dir, BACKUP), join(this.#dir, DATA))
   }
 
   async put(key: string, text: string): Promise<void> {
@@ -71,11 +93,12 @@ export class Etcd {
 interface EtcdReply {
   readonly header: { readonly revision: string }
   readonly leader?: string
+  readonly version?: string
 }
 
 const FLAGS = [
   '--name=test',
-  '--data-dir=etcd',
+  `--data-dir=${DATA}`,
   `--listen-client-urls=unix://${CLIENTS}`,
   `--advertise-client-urls=unix://${CLIENTS}`,
   `--listen-peer-urls=unix://${MEMBERS}`,

@@ -139,7 +139,7 @@ const preferred = (weight: number) => ({
     { weight, podAffinityTerm: { topologyKey: 'kubernetes.io/hostname' } },
   ],
 })
-/** Specs that the API server rejects. admission.test.ts covers all CEL rules. */
+/** Specs that the API server rejects. suites/admission.ts covers all CEL rules. */
 export const REJECTED_SPECS = [
   [
     'a weight of 0',

@@ -2,35 +2,35 @@
 // API server can cause. It loses its history, becomes unreachable, or rejects a write; other clients write at the same
 // time; or permissions are missing.
 import assert from 'node:assert/strict'
-import { cp, rm } from 'node:fs/promises'
-import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
-import type { RawObject } from '../../src/api/kinds.ts'
-import { printProblem } from '../../src/config/problem.ts'
-import { kubeconfigAccess } from '../../src/kube/client/access.ts'
-import { isStatus } from '../../src/kube/client/api-error.ts'
-import { type Client, openClient } from '../../src/kube/client/client.ts'
-import { printExact } from '../../src/kube/client/exact-json.ts'
-import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/client/resources.ts'
-import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster/cluster.ts'
-import { openLease } from '../../src/kube/lease/lease.ts'
-import { openEvents } from '../../src/kube/write/events.ts'
-import { writeObjects, writeServices } from '../support/api-server/settled-writes.ts'
+import { before, test } from 'node:test'
+import type { RawObject } from '../../../src/api/kinds.ts'
+import { printProblem } from '../../../src/config/problem.ts'
+import { kubeconfigAccess } from '../../../src/kube/client/access.ts'
+import { isStatus } from '../../../src/kube/client/api-error.ts'
+import { type Client, openClient } from '../../../src/kube/client/client.ts'
+import { printExact } from '../../../src/kube/client/exact-json.ts'
+import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/client/resources.ts'
+import {
+  type Cluster,
+  type ClusterOptions,
+  openCluster,
+} from '../../../src/kube/cluster/cluster.ts'
+import { openLease } from '../../../src/kube/lease/lease.ts'
+import { openEvents } from '../../../src/kube/write/events.ts'
+import { writeObjects, writeServices } from '../../support/api-server/settled-writes.ts'
 import {
   poolOf,
   Reader,
   sourceContract,
   webService,
-} from '../support/api-server/source-contract.ts'
-import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { NAMESPACE } from '../support/objects/build.ts'
-import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { Gate } from './support/gate.ts'
-import { skipWithoutKube } from './support/programs.ts'
-import { apiServerVersion } from './support/releases.ts'
+} from '../../support/api-server/source-contract.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { NAMESPACE } from '../../support/objects/build.ts'
+import type { ApiServer } from '../support/api-server.ts'
+import { Gate } from '../support/gate.ts'
+import type { SharedServer } from '../support/shared-server.ts'
 
-const CONTROLLER = 'system:serviceaccount:metallb-system:controller'
+export const CONTROLLER = 'system:serviceaccount:metallb-system:controller'
 const SOON_MS = 60_000
 const NODE_LABELS = { 'metallb.io/node': 'n1' }
 const bgpStatus = {
@@ -55,20 +55,11 @@ const REPORTERS = [
   },
 ] as const
 
-suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithoutKube() }, () => {
-  const folder = temporaryFolder()
+export function sourceSuite(shared: () => SharedServer): void {
   let server: ApiServer
   let admin: Client
-  before(async () => {
-    server = await startApiServer({ dir: folder.dir, users: [CONTROLLER] })
-    await server.installCrds(NAMESPACE)
-    const { kubeconfig } = await server.access()
-    admin = openClient(await kubeconfigAccess(kubeconfig))
-  })
-  after(async () => {
-    admin?.[Symbol.dispose]()
-    await server?.[Symbol.asyncDispose]()
-    folder[Symbol.dispose]()
+  before(() => {
+    ;({ server, admin } = shared())
   })
 
   const pathTo = (kind: ServedKind, name?: string) => {
@@ -178,10 +169,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
   test('after etcd is restored from a backup, the source and its status objects follow the restored cluster', async () => {
     await clean()
     for (const name of ['our-a', 'our-b']) await put(webService(name))
-    await server.stop()
-    const [data, backup] = [join(server.dir, 'etcd'), join(server.dir, 'backup')]
-    await cp(data, backup, { recursive: true })
-    await server.start()
+    const restore = await server.backUp()
     await using opened = await open({ component: 'speaker' })
     const { cluster } = opened
     await cluster.ready
@@ -196,10 +184,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
       assert.deepEqual(reader.names, ['our-a', 'our-b', 'our-later'])
     }, SOON_MS)
 
-    await server.stop()
-    await rm(data, { recursive: true })
-    await cp(backup, data, { recursive: true })
-    await server.start()
+    await restore()
     await remove('Service', 'our-a')
     await put(webService('our-new'))
     await eventually(() => {
@@ -406,7 +391,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
   })
 
   const tokenOf = async (user: string) => (await server.access(user)).token
-})
+}
 
 interface FieldOwner {
   readonly manager: string

@@ -2,29 +2,25 @@
 // charts: no value, an empty text, other letters, a number as text. What the API server accepts then means the same in a
 // folder. What it rejects may be accepted in a folder, where Ferrule checks only the fields that it reads.
 import assert from 'node:assert/strict'
-import { after, before, suite, test } from 'node:test'
+import { test } from 'node:test'
 import { inspect } from 'node:util'
-import type { Service } from '../../src/api/core.ts'
-import { CLUSTER_SCOPED, type RawObject } from '../../src/api/kinds.ts'
-import { parseObject } from '../../src/config/parse.ts'
-import { readYamlFile } from '../../src/folder/yaml-file.ts'
-import { indexPools } from '../../src/ipam/pool-index.ts'
-import { addressRequestOf } from '../../src/ipam/request.ts'
-import { kubeconfigAccess } from '../../src/kube/client/access.ts'
-import { ApiError } from '../../src/kube/client/api-error.ts'
-import { type Client, openClient } from '../../src/kube/client/client.ts'
-import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/client/resources.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { NAMESPACE } from '../support/objects/build.ts'
+import type { Service } from '../../../src/api/core.ts'
+import { CLUSTER_SCOPED, type RawObject } from '../../../src/api/kinds.ts'
+import { parseObject } from '../../../src/config/parse.ts'
+import { readYamlFile } from '../../../src/folder/yaml-file.ts'
+import { indexPools } from '../../../src/ipam/pool-index.ts'
+import { addressRequestOf } from '../../../src/ipam/request.ts'
+import { ApiError } from '../../../src/kube/client/api-error.ts'
+import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/client/resources.ts'
+import { NAMESPACE } from '../../support/objects/build.ts'
 import {
   type Fields,
   type Path,
   placesIn,
   SAMPLE_OBJECTS,
   withValue,
-} from '../support/objects/sample-objects.ts'
-import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/programs.ts'
+} from '../../support/objects/sample-objects.ts'
+import type { SharedServer } from '../support/shared-server.ts'
 
 const MAPS = new Set<unknown>([
   'labels',
@@ -90,28 +86,19 @@ function meaningInFolder(object: unknown): string {
   return problems.length > 0 || !entry ? REJECTED : meaningOf(entry.raw)
 }
 
-suite('a folder and the API server read the same', { skip: await skipWithoutKube() }, () => {
-  const folder = temporaryFolder()
-  let server: ApiServer
-  let client: Client
-  before(async () => {
-    server = await startApiServer({ dir: folder.dir })
-    await server.installCrds(NAMESPACE)
-    client = openClient(await kubeconfigAccess((await server.access()).kubeconfig))
-  })
-  after(async () => {
-    client?.[Symbol.dispose]()
-    await server?.[Symbol.asyncDispose]()
-    folder[Symbol.dispose]()
-  })
-
+export function folderObjectsSuite(shared: () => SharedServer): void {
   async function meaningInCluster(object: RawObject): Promise<string> {
     const { kind, metadata } = object
     const namespace = CLUSTER_SCOPED.has(kind) ? undefined : (metadata.namespace ?? 'default')
     const path = pathOf(RESOURCES[kind as ServedKind], { namespace })
     const query = { dryRun: 'All', fieldValidation: 'Strict' }
     try {
-      const stored = await client.request<RawObject>({ method: 'POST', path, query, body: object })
+      const stored = await shared().admin.request<RawObject>({
+        method: 'POST',
+        path,
+        query,
+        body: object,
+      })
       return meaningOf(stored)
     } catch (error) {
       if (error instanceof ApiError) return REJECTED
@@ -136,8 +123,8 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
           const spec = { type: 'LoadBalancer', ports: [{ port: 80 }], ipFamilyPolicy, ...named }
           const body = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec }
           const path = pathOf(RESOURCES.Service, { namespace: 'default' })
-          const stored = await client.request<RawObject>({ method: 'POST', path, body })
-          await client.request({ method: 'DELETE', path: `${path}/web` })
+          const stored = await shared().admin.request<RawObject>({ method: 'POST', path, body })
+          await shared().admin.request({ method: 'DELETE', path: `${path}/web` })
           const [read] = readYamlFile(JSON.stringify(body), NAMESPACE).entries.values()
           assert.deepEqual(familiesOf(read!.raw), familiesOf(stored), JSON.stringify(spec))
         }
@@ -167,4 +154,4 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
       assert.ok(accepted > 0)
     })
   }
-})
+}

@@ -1,16 +1,10 @@
 // Administrators read the API server's metric about deprecated APIs before they upgrade Kubernetes. Ferrule must not appear
 // there, although it reads AddressPools.
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
-import { test } from 'node:test'
 import { execa } from 'execa'
-import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { MAIN } from '../support/repository/program.ts'
-import { ROOT } from '../support/repository/source.ts'
-import { startApiServer } from './support/api-server.ts'
-import { Controllers } from './support/controllers.ts'
-import { skipWithoutKube } from './support/programs.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { MAIN } from '../../support/repository/program.ts'
+import type { SharedServer } from '../support/shared-server.ts'
 
 const OBJECTS = `
 {apiVersion: v1, kind: Node, metadata: {name: n1}}
@@ -26,19 +20,16 @@ kind: AddressPool
 metadata: {name: old, namespace: metallb-system}
 spec: {protocol: bgp, addresses: [192.0.2.8/32]}
 `
+/** The speaker reports the subnets of this machine, and the controller gives out neither end of them. */
+const REPORT = `
+apiVersion: metallb.io/v1beta1
+kind: ConfigurationState
+metadata: {name: speaker-n1, namespace: metallb-system}
+`
 
-test('no process and no command of Ferrule requests a deprecated API', {
-  skip: await skipWithoutKube(),
-}, async () => {
-  using folder = temporaryFolder()
-  await using server = await startApiServer({ dir: folder.dir })
-  await server.installCrds()
-  for (const file of ['namespace', 'webhook/certificate', 'webhook/service']) {
-    await server.kubectl('apply', '-f', join(ROOT, `manifests/${file}.yaml`))
-  }
+/** A controller must run, and the cluster must have no pool. Deletes the objects that it creates. */
+export async function assertNoDeprecatedApi({ server, folder }: SharedServer): Promise<void> {
   await server.apply(OBJECTS)
-  await using controllers = new Controllers(server)
-  await controllers.start('one')
   const ferrule = async (...args: string[]): Promise<string> => {
     const argv = [MAIN, ...args, '--kubeconfig', server.kubeconfig]
     const { all, exitCode } = await execa(process.execPath, argv, { all: true, reject: false })
@@ -71,4 +62,5 @@ test('no process and no command of Ferrule requests a deprecated API', {
     await ferrule('check'),
     /AddressPool metallb-system\/old\s+note: this kind is deprecated/,
   )
-})
+  await server.delete([OBJECTS, OLD_POOL, REPORT].join('---'))
+}

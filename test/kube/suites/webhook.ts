@@ -2,28 +2,48 @@
 // part of its certificate, the controller restores it, and admission works again. One test covers the gossip key.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
-import { openMemberlistSecret } from '../../src/controller/memberlist-secret.ts'
-import { WebhookRunner } from '../../src/controller/webhook-runner.ts'
-import { kubeconfigAccess } from '../../src/kube/client/access.ts'
-import { type Client, openClient } from '../../src/kube/client/client.ts'
-import { openLog } from '../../src/program/log.ts'
-import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { freePort } from '../support/harness/free-port.ts'
-import { story } from '../support/harness/story.ts'
-import { configObjects } from '../support/objects/build.ts'
-import type { Access } from './support/access.ts'
-import { create } from './support/admission.ts'
-import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/programs.ts'
+import { after, before, test } from 'node:test'
+import { openMemberlistSecret } from '../../../src/controller/memberlist-secret.ts'
+import { WebhookRunner } from '../../../src/controller/webhook-runner.ts'
+import { kubeconfigAccess } from '../../../src/kube/client/access.ts'
+import { type Client, openClient } from '../../../src/kube/client/client.ts'
+import { pathOf, RESOURCES } from '../../../src/kube/client/resources.ts'
+import { openLog } from '../../../src/program/log.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { freePort } from '../../support/harness/free-port.ts'
+import { story } from '../../support/harness/story.ts'
+import { configObjects } from '../../support/objects/build.ts'
+import type { Access } from '../support/access.ts'
+import {
+  CONFIGURATION_PATH as CONFIGURATION,
+  crdPath,
+  create,
+  type WebhookConfiguration,
+} from '../support/admission.ts'
+import type { ApiServer } from '../support/api-server.ts'
+import type { SharedServer } from '../support/shared-server.ts'
 
-const MANIFESTS = join(import.meta.dirname, '../../manifests')
+const MANIFESTS = join(import.meta.dirname, '../../../manifests')
 const NAMESPACE = 'metallb-system'
-const CONTROLLER = `system:serviceaccount:${NAMESPACE}:controller`
-const CONFIGURATION = 'validatingwebhookconfiguration/metallb-webhook-configuration'
-const PEERS = 'crd/bgppeers.metallb.io'
-const SECRET = 'secret/metallb-webhook-cert'
+export const CONTROLLER = `system:serviceaccount:${NAMESPACE}:controller`
+const PEERS = crdPath('bgppeers.metallb.io')
+const secretPath = (name: string): string =>
+  pathOf(RESOURCES.Secret, { namespace: NAMESPACE, name })
+const SECRET = secretPath('metallb-webhook-cert')
+const MEMBERLIST = secretPath('memberlist')
+const DEPLOYMENT = `/apis/apps/v1/namespaces/${NAMESPACE}/deployments/controller`
+
+interface StoredObject {
+  readonly metadata: { readonly uid: string; readonly ownerReferences?: readonly { uid: string }[] }
+  readonly data?: Readonly<Record<string, string>>
+}
+
+/** A CRD has one webhook in its spec, and a configuration has a list. */
+interface WithWebhooks extends Partial<WebhookConfiguration> {
+  readonly spec: {
+    readonly conversion: { readonly webhook: WebhookConfiguration['webhooks'][number] }
+  }
+}
 
 /** An object that only the webhook rejects. */
 const BACKWARDS = {
@@ -33,8 +53,7 @@ const BACKWARDS = {
   spec: { addresses: ['192.0.2.9-192.0.2.1'] },
 }
 
-suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => {
-  const folder = temporaryFolder()
+export function webhookSuite(shared: () => SharedServer): void {
   const log: string[] = []
   let server: ApiServer
   let admin: Access
@@ -45,10 +64,8 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    server = await startApiServer({ dir: folder.path('server'), users: [CONTROLLER] })
+    server = shared().server
     admin = await server.access()
-    await server.apply(await server.kubectl('kustomize', MANIFESTS))
-    await server.crdsEstablished()
     const port = await freePort()
     await callThisProcess(port)
     const { kubeconfig } = await server.access(CONTROLLER)
@@ -70,17 +87,14 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
   after(async () => {
     await runner?.[Symbol.asyncDispose]()
     client?.[Symbol.dispose]()
-    await server?.[Symbol.asyncDispose]()
-    folder[Symbol.dispose]()
   })
 
   /** Makes the API server call the webhook by an address of this machine, because no Pod backs its Service. */
   async function callThisProcess(port: number): Promise<void> {
     const at = `https://localhost:${port}`
-    const { webhooks } = JSON.parse(await server.kubectl('get', CONFIGURATION, '-o', 'json'))
-    type Registered = { clientConfig: { service: { path: string } } }
-    const steps = webhooks.flatMap(({ clientConfig }: Registered, index: number) => {
-      const value = { url: at + clientConfig.service.path }
+    const { webhooks } = await get<WebhookConfiguration>(CONFIGURATION)
+    const steps = webhooks.flatMap(({ clientConfig }, index) => {
+      const value = { url: at + clientConfig.service!.path }
       return [
         { op: 'replace', path: `/webhooks/${index}/clientConfig`, value },
         // With `Ignore`, a test would not notice that the webhook does not answer.
@@ -92,13 +106,18 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     await patch(PEERS, [{ op: 'replace', path, value: { url: `${at}/convert` } }])
   }
 
-  const patch = (what: string, steps: object[]) =>
-    server.kubectl('patch', '-n', NAMESPACE, what, '--type=json', '-p', JSON.stringify(steps))
-  const get = (what: string, path: string) =>
-    server.kubectl('get', '-n', NAMESPACE, what, '-o', `jsonpath=${path}`)
-  const bundlesOf = async (what: string) =>
-    new Set((await get(what, '{..clientConfig.caBundle}')).split(' '))
-  const caBundle = async () => await get(SECRET, '{.data.ca\\.crt}')
+  const get = <T = StoredObject>(path: string) => shared().admin.request<T>({ path })
+  const patch = (path: string, body: object[]) =>
+    shared().admin.request({ method: 'PATCH', patch: 'json', path, body })
+  const remove = (path: string) => shared().admin.request({ method: 'DELETE', path })
+  /** The distinct bundles of all webhooks of the object. One that lacks its bundle adds an empty text. */
+  async function bundlesOf(path: string): Promise<Set<string>> {
+    const { spec, webhooks = [spec.conversion.webhook] } = await get<WithWebhooks>(path)
+    return new Set(webhooks.map(({ clientConfig }) => clientConfig.caBundle ?? ''))
+  }
+  const caBundle = async () => (await get(SECRET)).data?.['ca.crt'] ?? ''
+  const configurationVersion = async () =>
+    (await get<WebhookConfiguration>(CONFIGURATION)).metadata.resourceVersion
 
   /** Checks that the API server calls the webhook and trusts its certificate. */
   const isCalled = async () => {
@@ -142,7 +161,7 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
   })
 
   step('applying the manifests again keeps the certificate and causes no write', async () => {
-    const version = await get(CONFIGURATION, '{.metadata.resourceVersion}')
+    const version = await configurationVersion()
     await server.kubectl(
       'apply',
       '--server-side',
@@ -150,12 +169,12 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
       join(MANIFESTS, 'webhook/certificate.yaml'),
     )
     assert.notEqual(await caBundle(), '')
-    assert.equal(await get(CONFIGURATION, '{.metadata.resourceVersion}'), version)
+    assert.equal(await configurationVersion(), version)
   })
 
   for (const [what, act] of [
-    ['emptied', () => server.kubectl('patch', '-n', NAMESPACE, SECRET, '-p', '{"data":null}')],
-    ['deleted', () => server.kubectl('delete', '-n', NAMESPACE, SECRET)],
+    ['emptied', () => patch(SECRET, [{ op: 'remove', path: '/data' }])],
+    ['deleted', () => remove(SECRET)],
   ] as const) {
     step(
       `when the Secret is ${what}, the webhook gets a new CA and answers all the time`,
@@ -193,16 +212,16 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
         onMade: (how) => made.push(how),
         onError: ({ message }) => errors.push(message),
       })
-      const key = () => get('secret/memberlist', '{.data.secretkey}')
+      const key = async () => (await get(MEMBERLIST)).data!.secretkey!
       const first = await eventually(key)
       assert.match(atob(first), /^[A-Za-z0-9+/]{22}$/)
-      const owner = await get('secret/memberlist', '{.metadata.ownerReferences[*].uid}')
-      assert.equal(owner, await get('deployment/controller', '{.metadata.uid}'))
+      const owners = (await get(MEMBERLIST)).metadata.ownerReferences?.map(({ uid }) => uid)
+      assert.deepEqual(owners, [(await get(DEPLOYMENT)).metadata.uid])
       await eventually(() => assert.equal(made.length, 1))
-      await server.kubectl('delete', '-n', NAMESPACE, 'secret/memberlist')
+      await remove(MEMBERLIST)
       assert.equal(await eventually(key), first)
       await eventually(() => assert.deepEqual(made, ['a new key', 'the key that stood there']))
       assert.deepEqual(errors, [])
     },
   )
-})
+}

@@ -3,31 +3,32 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
+import { after, before, test } from 'node:test'
 import { parseAllDocuments, stringify } from 'yaml'
-import type { RawObject } from '../../src/api/kinds.ts'
-import { parseObject } from '../../src/config/parse.ts'
-import { ensureCertificate } from '../../src/webhook/certs.ts'
-import { BY_WEBHOOK, expectedRejecter, MISTAKES, WARNED } from '../malformed/rejections.ts'
-import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { BROKEN_RULES } from '../support/objects/broken-rules.ts'
-import { configObjects, type Given, NAMESPACE } from '../support/objects/build.ts'
-import type { Access } from './support/access.ts'
+import type { RawObject } from '../../../src/api/kinds.ts'
+import { parseObject } from '../../../src/config/parse.ts'
+import { pathOf } from '../../../src/kube/client/resources.ts'
+import { ensureCertificate } from '../../../src/webhook/certs.ts'
+import { BY_WEBHOOK, expectedRejecter, MISTAKES, WARNED } from '../../malformed/rejections.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { BROKEN_RULES } from '../../support/objects/broken-rules.ts'
+import { configObjects, type Given, NAMESPACE } from '../../support/objects/build.ts'
+import type { Access } from '../support/access.ts'
 import {
   type Admission,
   CONFIGURATION,
+  CONFIGURATION_PATH,
   create,
   DNS_NAME,
   openAdmission,
+  type WebhookConfiguration,
   type WriteReply,
   type WrittenObject,
-} from './support/admission.ts'
-import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/programs.ts'
-import { apiServerVersion } from './support/releases.ts'
+} from '../support/admission.ts'
+import type { ApiServer } from '../support/api-server.ts'
+import type { SharedServer } from '../support/shared-server.ts'
 
-const TEST = join(import.meta.dirname, '..')
+const TEST = join(import.meta.dirname, '../..')
 
 const documentsIn = (path: string): WrittenObject[] =>
   parseAllDocuments(readFileSync(join(TEST, path), 'utf8')).map((one) => one.toJSON())
@@ -63,8 +64,7 @@ const INPUT = /^(?!case|peers).*\.yaml$/
 
 const CASES = readdirSync(join(TEST, 'cases')).filter((name) => /^(?:guide|openshift)-/.test(name))
 
-suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithoutKube() }, () => {
-  const folder = temporaryFolder()
+export function admissionSuite(shared: () => SharedServer): void {
   const failures: unknown[] = []
   let server: ApiServer
   let admin: Access
@@ -77,17 +77,15 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
     eventually(async () => assert.equal(rejectedBy(await create(admin, overlapping)), 'webhook'))
 
   before(async () => {
-    server = await startApiServer({ dir: folder.dir })
+    server = shared().server
     admin = await server.access()
     const readWorld = () => ({ objects: configObjects(existing) })
-    admission = await openAdmission(server, readWorld, failures)
+    admission = await openAdmission(shared(), readWorld, failures)
     // The API server learns about webhooks through a watch, so they do not work at once.
     await untilAsked()
   })
   after(async () => {
     await admission?.[Symbol.asyncDispose]()
-    await server?.[Symbol.asyncDispose]()
-    folder[Symbol.dispose]()
     assert.deepEqual(failures, [], 'the webhook had no internal error')
   })
 
@@ -188,17 +186,10 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
     existing = GOOD
   })
 
-  const read = async (version: string, name: string) =>
-    JSON.parse(
-      await server.kubectl(
-        'get',
-        `bgppeers.${version}.metallb.io`,
-        name,
-        '-n',
-        NAMESPACE,
-        '-ojson',
-      ),
-    )
+  const read = (version: string, name: string): Promise<StoredPeer> => {
+    const peers = { apiVersion: `metallb.io/${version}`, plural: 'bgppeers' }
+    return shared().admin.request({ path: pathOf(peers, { namespace: NAMESPACE, name }) })
+  }
 
   test('a client of the old version changes a peer without losing fields of the new version', async () => {
     const fields = { peerAddress: '192.168.1.7', vrf: 'red', holdTime: '0s', keepaliveTime: '0s' }
@@ -210,6 +201,7 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
     assert.equal(old.spec.peerPort, 179)
 
     old.spec.routerID = '10.0.0.1'
+    const { folder } = shared()
     const path = folder.path('old.json')
     folder.write('old.json', JSON.stringify(old))
     await server.kubectl('replace', '-f', path)
@@ -238,10 +230,8 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
     assert.deepEqual(stored, { ...spec, autoAssign: true })
   })
 
-  const configuration = async () =>
-    JSON.parse(
-      await server.kubectl('get', 'validatingwebhookconfiguration', CONFIGURATION, '-o', 'json'),
-    )
+  const configuration = (): Promise<WebhookConfiguration> =>
+    shared().admin.request({ path: CONFIGURATION_PATH })
   const ensure = async () =>
     admission.webhook.use(
       await ensureCertificate(admission.store, { now: Date.now(), dnsName: DNS_NAME }),
@@ -260,8 +250,7 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
     await server.kubectl('patch', ...what, '--type=json', '-p', blank)
     await ensure()
     const { webhooks } = await configuration()
-    const bundles = webhooks.map((one: { clientConfig: { caBundle?: string } }) => one.clientConfig)
-    assert.equal(new Set(bundles.map((one: { caBundle?: string }) => one.caBundle)).size, 1)
+    assert.equal(new Set(webhooks.map(({ clientConfig }) => clientConfig.caBundle)).size, 1)
     await untilAsked()
   })
 
@@ -273,7 +262,13 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
     await untilAsked()
     await eventually(async () => assert.ok(await read('v1beta1', 'converted')))
   })
-})
+}
+
+interface StoredPeer {
+  readonly apiVersion: string
+  readonly metadata: { readonly annotations?: object }
+  readonly spec: Record<string, unknown>
+}
 
 /** The part of the cluster that rejected the object. */
 function rejectedBy({ status, message }: WriteReply): 'nobody' | 'webhook' | 'definition' {

@@ -4,17 +4,15 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
+import { before, test } from 'node:test'
 import { execa } from 'execa'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { MAIN } from '../support/repository/program.ts'
-import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/programs.ts'
+import { MAIN } from '../../support/repository/program.ts'
+import type { SharedServer } from '../support/shared-server.ts'
 
 const NAMESPACE = 'metallb-system'
 const OF_FRR_K8S = 'frr-k8s-system'
 /** A user who may read the configuration, but no Secret, no Pod and nothing outside of the namespace. */
-const ENGINEER = 'engineer'
+export const ENGINEER = 'engineer'
 const SECRET = {
   peer: 'planted-in-a-peer',
   secret: 'planted-in-a-secret',
@@ -129,24 +127,16 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: read-configurat
 subjects: [{kind: User, name: ${ENGINEER}, apiGroup: rbac.authorization.k8s.io}]
 `
 
-suite('must-gather', { skip: await skipWithoutKube() }, () => {
-  const folder = temporaryFolder()
-  let server: ApiServer
+export function mustGatherSuite(shared: () => SharedServer): void {
   before(async () => {
-    server = await startApiServer({ dir: folder.dir, users: [ENGINEER] })
-    await server.installCrds(NAMESPACE)
-    folder.write('objects.yaml', OBJECTS)
+    const { server, folder } = shared()
+    folder.write('objects.yaml', `${OBJECTS}---${READ}`)
     // A client-side apply, as users do it, stores the applied text in an annotation.
-    await server.kubectl('apply', '-f', folder.path('objects.yaml'))
-    await server.apply(READ)
-  })
-  after(async () => {
-    await server?.[Symbol.asyncDispose]()
-    folder[Symbol.dispose]()
+    await server.kubectl('apply', '--validate=false', '-f', folder.path('objects.yaml'))
   })
 
   async function gather(kubeconfig: string, name: string): Promise<Map<string, string>> {
-    const dir = folder.path(name)
+    const dir = shared().folder.path(name)
     const flags = ['--kubeconfig', kubeconfig, '--frrk8s-namespace', OF_FRR_K8S, '--dir', dir]
     await execa(process.execPath, [MAIN, 'must-gather', ...flags])
     const found = readdirSync(dir, { recursive: true, withFileTypes: true })
@@ -155,7 +145,7 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
   }
 
   test('a user who may read everything gets all objects, with every secret replaced', async () => {
-    const files = await gather((await server.access()).kubeconfig, 'admin')
+    const files = await gather((await shared().server.access()).kubeconfig, 'admin')
     const own = `cluster/namespaces/${NAMESPACE}`
     for (const [path, what] of [
       [`${own}/bgppeers.yaml`, /password: "\*\*\*"/],
@@ -185,7 +175,7 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
   })
 
   test('the index says which permissions are missing', async () => {
-    const files = await gather((await server.access(ENGINEER)).kubeconfig, ENGINEER)
+    const files = await gather((await shared().server.access(ENGINEER)).kubeconfig, ENGINEER)
     const own = `cluster/namespaces/${NAMESPACE}`
     assert.match(files.get(`${own}/bgppeers.yaml`)!, /password: "\*\*\*"/)
     const index = files.get('index.txt')!
@@ -196,7 +186,7 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
     // passwords in peers, in bgpextras and in annotations.
     assertNoSecrets(files, ['peer', 'extras', 'annotation'])
   })
-})
+}
 
 function assertNoSecrets(
   files: ReadonlyMap<string, string>,

@@ -2,15 +2,12 @@
 // uses, and on some kinds that it must not touch. The API server must deny everything that is not in the table.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
+import { before, test } from 'node:test'
 import type { V1SubjectAccessReview } from '@kubernetes/client-node'
-import { kubeconfigAccess } from '../../src/kube/client/access.ts'
-import { type Client, openClient } from '../../src/kube/client/client.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/programs.ts'
+import { APPLY } from '../support/api-server.ts'
+import type { SharedServer } from '../support/shared-server.ts'
 
-const MANIFESTS = join(import.meta.dirname, '../../manifests')
+const MANIFESTS = join(import.meta.dirname, '../../../manifests')
 const NAMESPACE = 'metallb-system'
 const OTHER = 'default'
 const OF_FRR_K8S = 'frr-k8s-system'
@@ -103,23 +100,11 @@ const TABLE = [
   ['localsubjectaccessreviews.authorization.k8s.io', NAMESPACE, '', ''],
 ] as const
 
-suite('the permissions of the roles at a real API server', {
-  skip: await skipWithoutKube(),
-}, () => {
-  const folder = temporaryFolder()
-  let server: ApiServer
-  let client: Client
+export function permissionsSuite(shared: () => SharedServer): void {
   before(async () => {
-    server = await startApiServer({ dir: folder.path('server') })
-    await server.apply(await server.kubectl('kustomize', MANIFESTS))
-    await server.kubectl('create', 'namespace', OF_FRR_K8S)
-    await server.kubectl('apply', '-k', join(MANIFESTS, 'frr-k8s-namespace'))
-    client = openClient(await kubeconfigAccess(server.kubeconfig))
-  })
-  after(async () => {
-    client?.[Symbol.dispose]()
-    await server?.[Symbol.asyncDispose]()
-    folder[Symbol.dispose]()
+    const { server } = shared()
+    await server.apply(`{apiVersion: v1, kind: Namespace, metadata: {name: ${OF_FRR_K8S}}}`)
+    await server.kubectl(...APPLY, '-k', join(MANIFESTS, 'frr-k8s-namespace'))
   })
 
   for (const [resource, where, controller, speaker] of TABLE) {
@@ -148,7 +133,7 @@ suite('the permissions of the roles at a real API server', {
     const [full = '', subresource] = written.split('/')
     const [resource, ...group] = full.split('.')
     const [namespace, name] = where.split('/')
-    const { status } = await client.request<V1SubjectAccessReview>({
+    const { status } = await shared().admin.request<V1SubjectAccessReview>({
       method: 'POST',
       path: '/apis/authorization.k8s.io/v1/subjectaccessreviews',
       body: {
@@ -175,4 +160,4 @@ suite('the permissions of the roles at a real API server', {
     assert.equal(status!.evaluationError, undefined)
     return status!.allowed
   }
-})
+}
