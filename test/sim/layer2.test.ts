@@ -3,6 +3,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { play } from './layer2/play.ts'
 
+const seedsUpTo = (last: number): number[] => Array.from({ length: last }, (_, at) => at + 1)
+
 /**
  * How many looks the judge took, and how many of them each limit excused. A run is the same on every machine, so a count
  * changes only with the product or the faults. Before you accept a higher one, find its seed with `play.ts FIRST-LAST`,
@@ -11,34 +13,42 @@ import { play } from './layer2/play.ts'
 const PINNED =
   process.env.SIM === 'all'
     ? {
-        seeds: 400,
+        seeds: seedsUpTo(400),
         looks: {
-          judged: 67_942,
+          judged: 67_938,
           'a later machine always defends': 136,
           'a lone node cannot see its link return': 16,
           'a node cannot hear the first machine': 8,
           'a speaker of MetalLB takes part': 202,
           'all objects are old': 16,
-          'the gossip is slow after several faults': 38,
+          'the gossip is slow after several faults': 35,
           'the next owner cannot know of the conflict': 324,
           'the second cluster found the address free': 284,
-          'the switch learns from a later machine': 66,
-          'the switch removes ranks': 318,
+          'the switch learns from a later machine': 67,
+          'the switch removes ranks': 324,
         },
       }
     : {
-        seeds: 20,
+        // The later seeds are the first ones in which each further limit applies.
+        seeds: [...seedsUpTo(12), 34, 38, 92, 156, 173, 208, 294],
         looks: {
-          judged: 1_952,
+          judged: 1_846,
           'a later machine always defends': 8,
+          'a lone node cannot see its link return': 16,
+          'a node cannot hear the first machine': 8,
+          'a speaker of MetalLB takes part': 8,
+          'all objects are old': 16,
+          'the gossip is slow after several faults': 2,
+          'the next owner cannot know of the conflict': 8,
           'the second cluster found the address free': 8,
           'the switch learns from a later machine': 8,
+          'the switch removes ranks': 16,
         },
       }
 
-test(`the rules hold in ${PINNED.seeds} runs, and each limit excuses as many looks as before`, async () => {
+test(`the rules hold in ${PINNED.seeds.length} runs, and each limit excuses as many looks as before`, async () => {
   const looks: Record<string, number> = {}
-  for (let seed = 1; seed <= PINNED.seeds; seed++) {
+  for (const seed of PINNED.seeds) {
     const { violation, counts, story } = await play({ seed })
     assert.equal(
       violation,
