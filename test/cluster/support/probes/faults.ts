@@ -159,7 +159,7 @@ const IN_NODES: readonly FaultCase[] = [
     about: 'another node still has the address on its interface',
     client: 'near',
     service: { addresses: [lanAddress()], pods: ['n1'], spec: LOCAL },
-    cause: (scene, { n2 }) => scene.ip(n2.netns, `address add ${scene.address}/32 dev eth0`),
+    cause: (scene, { n2 }) => scene.giveAddressTo(n2.netns, 32),
     answered: 'none',
     ends: ['beforeNode'],
     says: /n2/,

@@ -147,16 +147,11 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     about: 'DHCP gives the address to a printer, which wins ARP and refuses the port',
     client: 'near',
     service: { addresses: [lanAddress()], pods: ['n2'] },
-    async cause(scene, { server, near }) {
-      // Otherwise the speaker's next announcement would win the client back between two probes.
-      await scene.sysctl(near, 'ipv4/conf/all/drop_gratuitous_arp', 1)
-      await scene.ip(server, `address add ${scene.address}/24 dev eth0`)
-    },
+    cause: (scene, { server }) => scene.giveAddressTo(server, 24),
     answered: 'none',
     ends: ['beforeNode'],
     says: /another machine|conflict/,
-    // The printer answers only the client, so no speaker hears it.
-    status: 'nothing wrong',
+    status: /another machine .* answers for/,
   },
   {
     name: 'docker-forward-drop',

@@ -104,6 +104,17 @@ export class Scene extends AsyncDisposableStack {
     this.defer(async () => void (await netns.exec(['nft', `delete ${table}`])))
   }
 
+  /**
+   * Gives the Service's address to another machine, which announces it as keepalived and DHCP clients do. Without that,
+   * chance would decide whether the speaker hears the machine: it probes only in the first seconds of an address.
+   */
+  async giveAddressTo(netns: Netns, prefixLength: number): Promise<void> {
+    // Otherwise the speaker's next announcement would win the client back between two probes.
+    await this.sysctl(this.#site.near, 'ipv4/conf/all/drop_gratuitous_arp', 1)
+    await this.ip(netns, `address add ${this.address}/${prefixLength} dev eth0`)
+    await netns.exec(['arping', '-U', '-c', '1', '-I', 'eth0', '-s', this.address, this.address])
+  }
+
   /** The rules of kube-proxy stay in the kernel. */
   async killProxy({ proxy }: ProbeNode): Promise<void> {
     await proxy.kill('SIGKILL')
