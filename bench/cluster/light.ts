@@ -1,4 +1,4 @@
-// Measures the price and the gain of the fast failover on layer 2, beside MetalLB and release 0.4.0 in equal clusters. All
+// Measures the price and the gain of the fast failover on layer 2, beside MetalLB and the last release in equal clusters. All
 // three run at once.
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
