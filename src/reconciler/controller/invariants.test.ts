@@ -195,37 +195,52 @@ test('two Services get the same address only when they may share it', async () =
 /** The third plan writes nothing, whatever the Services are. */
 const PLANS_MAX = 3
 
-/** Applies plan after plan, as the controller does. The last plan is the first one without writes. */
-function planUntilSettled(start: World): { plans: ControllerPlan[]; settled: World } {
+interface Settling {
+  /** The last one is the first without writes. */
+  readonly plans: readonly ControllerPlan[]
+  readonly next: ControllerPlan
+  readonly settled: World
+}
+
+/** Applies plan after plan, as the controller does. */
+function planUntilSettled(start: World): Settling {
   const retention = new Retention()
   const plans: ControllerPlan[] = []
   let settled = start
   for (;;) {
-    const plan = planController(settled, { previous: plans.at(-1), retention })
+    const previous = plans.at(-1)
+    const plan = planController(settled, { previous, retention })
+    if (previous?.writes.length === 0) return { plans, next: plan, settled }
     plans.push(plan)
-    if (plan.writes.length === 0) return { plans, settled }
     const keys = plan.writes.map(({ key }) => key)
-    assert.ok(plans.length < PLANS_MAX, `plan ${plans.length} still writes ${keys}`)
+    assert.ok(keys.length === 0 || plans.length < PLANS_MAX, `the last plan still writes ${keys}`)
     settled = withAddressesGiven(settled, plan)
   }
 }
 
-test('the third plan at the latest has no writes, and no new addresses or events', async () => {
+test('the third plan at the latest is a fixed point, and usually the second', async () => {
   await fc.assert(
     fc.property(anyWorld, (w) => {
-      const { plans } = planUntilSettled(w)
-      const last = plans.at(-1)!
-      const before = plans.at(-2) ?? last
-      assert.deepEqual(addressesIn(last), addressesIn(before))
-      assert.deepEqual(serviceEvents(before, last), [])
-      if (plans.length === PLANS_MAX)
-        assert.ok(freesAddressLate(w, plans[0]!), 'the second plan writes without a cause')
+      const { plans, next } = planUntilSettled(w)
+      const [first, last] = [plans[0]!, plans.at(-1)!]
+      assert.deepEqual(addressesIn(last), addressesIn(plans.at(-2) ?? last))
+      assertNothingNew(last, next)
+      if (!freesAddressLate(w, first)) assertNothingNew(first, plans[1] ?? next)
     }),
     { numRuns: RUNS },
   )
 })
 
-/** A Service keeps its addresses until it has its whole new list, so others get the old ones a plan later. */
+function assertNothingNew(before: ControllerPlan, plan: ControllerPlan): void {
+  assert.deepEqual(plan.writes, [])
+  assert.deepEqual(addressesIn(plan), addressesIn(before))
+  assert.deepEqual(serviceEvents(before, plan), [])
+}
+
+/**
+ * A Service keeps its addresses until it has its whole new list, and shares none while it has several. So others get an
+ * address, or another reason against it, a plan later.
+ */
 function freesAddressLate(w: World, first: ControllerPlan): boolean {
   return (
     w.services.values().some(leavesRetainingPool) ||
