@@ -19,17 +19,19 @@ const failures = (count: number, fields: Partial<RoundFailure>): RoundFailure[] 
   })
 
 const waits = (...all: number[]) => all.flatMap((waitMs) => failures(1, { waitMs }))
-const routerLate = (count: number) => failures(count, { kind: 'DNS', excuse: 'routerLate' })
+const routerLate = (count: number) => failures(count, { kind: 'DNS', excuse: 'queryToDeadNode' })
+const cutShort = (count: number) =>
+  failures(count, { kind: 'short', excuse: 'connectionToDeadNode' })
 const answerLost = (count: number) => failures(count, { kind: 'busy', excuse: 'answerLost' })
 const toDeadOwner = (count: number) =>
   failures(count, { kind: 'UDP queries', excuse: 'toDeadOwner' })
 
 const OFF = [...failures(8, {}), ...routerLate(300), ...answerLost(1)]
 const worseIn = (on: readonly RoundFailure[]) =>
-  judgeOnAgainstOff({ on, off: OFF, deaths: 24 }).worse.join('\n')
+  judgeOnAgainstOff({ on, off: OFF, deaths: 24, reroutes: 12 }).worse.join('\n')
 
 test('chance does not fail a run', () => {
-  const excused = [...routerLate(330), ...answerLost(3), ...toDeadOwner(9)]
+  const excused = [...routerLate(330), ...cutShort(120), ...answerLost(3), ...toDeadOwner(9)]
   assert.equal(worseIn([...waits(6_600, 3_400, 3_400, 2_100), ...excused]), '')
 })
 
@@ -37,9 +39,10 @@ for (const [what, on, expected] of [
   ['more failures', failures(9, {}), /^loss: IPv4 9 \/ 8/],
   ['a fourth long wait', waits(3_400, 3_400, 3_400, 3_400), /^loss: deaths .* 3400 ms$/],
   ['a second very long wait', waits(6_600, 6_500), /^loss: deaths .* 6500 ms$/],
-  ['more requests lost at the router', routerLate(400), /^requests .* 400 \/ 300/],
+  ['more queries lost at the router', routerLate(400), /^UDP queries that .* 400 \/ 300/],
+  ['a second lost connection of a client', cutShort(121), /^short connections .* 121 \/ 0/],
   ['more lost answers', answerLost(20), /^answers .* 20 \/ 1/],
-  ['more queries to a dead owner', toDeadOwner(40), /^UDP queries .* 40 \/ 0/],
+  ['more queries to a dead owner', toDeadOwner(40), /^UDP queries to .* 40 \/ 0/],
 ] as const) {
   test(`the hand-over is worse with ${what}`, () => assert.match(worseIn(on), expected))
 }

@@ -42,8 +42,8 @@ export function drawRound(random: Random, number: number) {
 
 type Round = ReturnType<typeof drawRound>
 
-/** Why chance, and not the hand-over, decides about a failure. `playRound` explains each. */
-export type Excuse = 'routerLate' | 'answerLost' | 'toDeadOwner'
+/** Why a failure has a limit of its own. `playRound` explains each. */
+export type Excuse = 'queryToDeadNode' | 'connectionToDeadNode' | 'answerLost' | 'toDeadOwner'
 
 export interface RoundFailure extends TrafficFailure, Pick<Round, 'path' | 'story'> {
   readonly excuse: Excuse | undefined
@@ -133,13 +133,15 @@ export async function playRound(site: HandoverSite, round: Round) {
   const isAnswerLost = ({ isAcknowledged, sentAt }: TrafficFailure) =>
     victim && isAcknowledged && sentAt > deadAt - 100 && sentAt <= cutAt
   const excuseOf = (failure: TrafficFailure): Excuse | undefined => {
-    if (isRouterLate(failure)) return 'routerLate'
+    if (isRouterLate(failure))
+      return failure.kind === 'short' ? 'connectionToDeadNode' : 'queryToDeadNode'
     if (isAnswerLost(failure)) return 'answerLost'
     return isToDeadOwner(failure) ? 'toDeadOwner' : undefined
   }
   return {
     boot,
     answers,
+    isRerouted: routedAt > 0,
     failures: failures.map(
       (some): RoundFailure => ({ ...some, path, story, excuse: excuseOf(some) }),
     ),

@@ -9,6 +9,8 @@ export interface OnAndOff {
   readonly off: readonly RoundFailure[]
   /** The number of rounds in which a node died. */
   readonly deaths: number
+  /** Of these, the rounds in which the router was sending to that node. */
+  readonly reroutes: number
 }
 
 export interface OnOffJudgement {
@@ -48,8 +50,11 @@ const chanceFactorsOf = (kind: TrafficClass): readonly number[] =>
 /** Two counts of the same rare event differ by more than three standard deviations once in 700 runs. */
 const chanceLimitOf = (on: number, off: number): number => off + Math.floor(3 * Math.sqrt(on + off))
 
-/** docs/measurements.md has 9 lost queries for 24 deaths. One death can cost each of the ten clients a query. */
-const toDeadOwnerLimitOf = (deaths: number): number => deaths + 10
+/** Of each class of traffic. */
+const CLIENTS = 10
+
+/** docs/measurements.md has 9 lost queries for 24 deaths. One death can cost each client a query. */
+const toDeadOwnerLimitOf = (deaths: number): number => deaths + CLIENTS
 
 export function judgeOnAgainstOff(run: OnAndOff): OnOffJudgement {
   const parts = [...TRAFFIC_CLASSES.map((kind) => judgeClass(run, kind)), judgeExcused(run)]
@@ -83,9 +88,17 @@ function judgeClass({ on, off }: OnAndOff, kind: TrafficClass): OnOffJudgement {
   return { figures: [`${kind}, failed on / off: ${cells.join(', ')}`], worse }
 }
 
-function judgeExcused({ on, off, deaths }: OnAndOff): OnOffJudgement {
+function judgeExcused({ on, off, deaths, reroutes }: OnAndOff): OnOffJudgement {
   const limits: Record<Excuse, { what: string; limitOf: typeof chanceLimitOf }> = {
-    routerLate: { what: 'requests that the router sent to a dead node', limitOf: chanceLimitOf },
+    queryToDeadNode: {
+      what: 'UDP queries that the router sent to a dead node',
+      limitOf: chanceLimitOf,
+    },
+    // The hand-over is worse here: each short client hangs once, and without it only some do.
+    connectionToDeadNode: {
+      what: 'short connections that the router sent to a dead node',
+      limitOf: () => reroutes * CLIENTS,
+    },
     answerLost: { what: 'answers that died with their node', limitOf: chanceLimitOf },
     toDeadOwner: { what: 'UDP queries to a dead owner', limitOf: () => toDeadOwnerLimitOf(deaths) },
   }
