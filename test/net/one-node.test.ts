@@ -79,7 +79,7 @@ for (const version of await frrVersions()) {
         assert.equal(exitCode, 1)
       })
       await eventually(async () => {
-        assert.match(await statusTexts(node, 'BGPSessionState'), /downSince: .*\n +lastReset: \S/)
+        assert.match(await statusTexts(node, 'BGPSessionState'), /reason: WrongPeerASN/)
       })
       await node.write('peer.yaml', peerText(NEIGHBOR))
       await eventually(async () => assert.deepEqual((await reportOf(node)).wrong, []))
@@ -183,6 +183,10 @@ for (const version of await frrVersions()) {
           assert.equal(fault, `has a fault: ${because}`)
           assert.match(loss, /^down \(.+\)$/)
           assert.deepEqual(all.speaker!.states.fault, 2)
+        })
+        // Not after an edit of the AS number: FRR then counts no drop, and these fields may wait for a minute.
+        await eventually(async () => {
+          assert.match(await statusTexts(node, 'BGPSessionState'), /downSince: .*\n +lastReset: \S/)
         })
       },
     )
