@@ -20,13 +20,12 @@ test(`on against off, in ${ROUNDS} rounds from seed ${SEED}`, {
   const random = seededRandom(SEED)
   const failures: Record<'on' | 'off', RoundFailure[]> = { on: [], off: [] }
   const answers = new Map(TRAFFIC_CLASSES.map((kind) => [kind, 0]))
-  let [deaths, reroutes] = [0, 0]
+  let deaths = 0
   for (let number = 0; number < ROUNDS; number++) {
     const round = drawRound(random, number)
     if (round.victim) deaths++
     await allReady(on)
     const [withIt, without] = await Promise.all([playRound(on, round), playRound(off, round)])
-    if (withIt.isRerouted) reroutes++
     failures.on.push(...withIt.failures)
     failures.off.push(...without.failures)
     for (const [kind, count] of answers) answers.set(kind, count + (withIt.answers[kind] ?? 0))
@@ -35,7 +34,7 @@ test(`on against off, in ${ROUNDS} rounds from seed ${SEED}`, {
 
   for (const [kind, count] of answers) assert.ok(count > 0, `${kind} got no answer`)
   t.diagnostic(`answers: ${[...answers].map(([kind, count]) => `${kind} ${count}`).join(', ')}`)
-  const { figures, worse } = judgeOnAgainstOff({ ...failures, deaths, reroutes })
+  const { figures, worse } = judgeOnAgainstOff({ ...failures, deaths })
   for (const figure of figures) t.diagnostic(figure)
   assert.deepEqual(worse, [])
   assert.ok(

@@ -15,6 +15,7 @@ const failures = (count: number, fields: Partial<RoundFailure>): RoundFailure[] 
     waitMs: 1_700,
     isAcknowledged: false,
     excuse: undefined,
+    isRerouted: true,
     ...fields,
   })
 
@@ -26,9 +27,15 @@ const answerLost = (count: number) => failures(count, { kind: 'busy', excuse: 'a
 const toDeadOwner = (count: number) =>
   failures(count, { kind: 'UDP queries', excuse: 'toDeadOwner' })
 
-const OFF = [...failures(8, {}), ...routerLate(300), ...answerLost(1)]
+const OFF = [
+  ...failures(8, {}),
+  ...routerLate(300),
+  ...answerLost(1),
+  ...cutShort(50),
+  ...failures(70, { kind: 'short' }),
+]
 const worseIn = (on: readonly RoundFailure[]) =>
-  judgeOnAgainstOff({ on, off: OFF, deaths: 24, reroutes: 12 }).worse.join('\n')
+  judgeOnAgainstOff({ on, off: OFF, deaths: 24 }).worse.join('\n')
 
 test('chance does not fail a run', () => {
   const excused = [...routerLate(330), ...cutShort(120), ...answerLost(3), ...toDeadOwner(9)]
@@ -40,7 +47,7 @@ for (const [what, on, expected] of [
   ['a fourth long wait', waits(3_400, 3_400, 3_400, 3_400), /^loss: deaths .* 3400 ms$/],
   ['a second very long wait', waits(6_600, 6_500), /^loss: deaths .* 6500 ms$/],
   ['more queries lost at the router', routerLate(400), /^UDP queries that .* 400 \/ 300/],
-  ['a second lost connection of a client', cutShort(121), /^short connections .* 121 \/ 0/],
+  ['more lost short connections', cutShort(180), /^short connections .* 180 \/ 120/],
   ['more lost answers', answerLost(20), /^answers .* 20 \/ 1/],
   ['more queries to a dead owner', toDeadOwner(40), /^UDP queries to .* 40 \/ 0/],
 ] as const) {

@@ -47,6 +47,8 @@ export type Excuse = 'queryToDeadNode' | 'connectionToDeadNode' | 'answerLost' |
 
 export interface RoundFailure extends TrafficFailure, Pick<Round, 'path' | 'story'> {
   readonly excuse: Excuse | undefined
+  /** In its round, the router was sending to the node that died. */
+  readonly isRerouted: boolean
 }
 
 export async function openNoisySite(flags: readonly string[]): Promise<HandoverSite> {
@@ -141,9 +143,14 @@ export async function playRound(site: HandoverSite, round: Round) {
   return {
     boot,
     answers,
-    isRerouted: routedAt > 0,
     failures: failures.map(
-      (some): RoundFailure => ({ ...some, path, story, excuse: excuseOf(some) }),
+      (some): RoundFailure => ({
+        ...some,
+        path,
+        story,
+        excuse: excuseOf(some),
+        isRerouted: routedAt > 0,
+      }),
     ),
   }
 }

@@ -9,8 +9,6 @@ export interface OnAndOff {
   readonly off: readonly RoundFailure[]
   /** The number of rounds in which a node died. */
   readonly deaths: number
-  /** Of these, the rounds in which the router was sending to that node. */
-  readonly reroutes: number
 }
 
 export interface OnOffJudgement {
@@ -88,23 +86,31 @@ function judgeClass({ on, off }: OnAndOff, kind: TrafficClass): OnOffJudgement {
   return { figures: [`${kind}, failed on / off: ${cells.join(', ')}`], worse }
 }
 
-function judgeExcused({ on, off, deaths, reroutes }: OnAndOff): OnOffJudgement {
-  const limits: Record<Excuse, { what: string; limitOf: typeof chanceLimitOf }> = {
+interface ExcuseLimit {
+  readonly what: string
+  readonly limitOf: typeof chanceLimitOf
+  /** Absent: the failures that have this excuse. */
+  readonly isCounted?: FailureFilter
+}
+
+function judgeExcused({ on, off, deaths }: OnAndOff): OnOffJudgement {
+  const limits: Record<Excuse, ExcuseLimit> = {
     queryToDeadNode: {
       what: 'UDP queries that the router sent to a dead node',
       limitOf: chanceLimitOf,
     },
-    // The hand-over is worse here: each short client hangs once, and without it only some do.
     connectionToDeadNode: {
-      what: 'short connections that the router sent to a dead node',
-      limitOf: () => reroutes * CLIENTS,
+      what: 'short connections in the rounds in which the routed node died',
+      limitOf: chanceLimitOf,
+      // Without the hand-over, most clients still hang from the move before the death, and cannot fail a second time.
+      isCounted: ({ kind, isRerouted }) => kind === 'short' && isRerouted,
     },
     answerLost: { what: 'answers that died with their node', limitOf: chanceLimitOf },
     toDeadOwner: { what: 'UDP queries to a dead owner', limitOf: () => toDeadOwnerLimitOf(deaths) },
   }
-  const rows = Object.entries(limits).map(([name, { what, limitOf }]) => {
+  const rows = Object.entries(limits).map(([name, { what, limitOf, isCounted }]) => {
     const countIn = (failures: readonly RoundFailure[]) =>
-      failures.filter(({ excuse }) => excuse === name).length
+      failures.filter(isCounted ?? (({ excuse }) => excuse === name)).length
     const [withIt, without] = [countIn(on), countIn(off)]
     const limit = limitOf(withIt, without)
     return {
