@@ -127,6 +127,14 @@ test('a session that went down is reported at once, and again with the reason', 
   )
 })
 
+test('a fall gets its reason at once, also after an edit has reset the count of drops', () => {
+  const stateOf = states()
+  stateOf(up)
+  stateOf(session(), 1)
+  const { status } = stateOf(session(), 2, { because: 'Bad Peer AS', at: 1_000 }).object
+  assert.deepEqual([status.downSince, status.lastReset], ['1970-01-01T00:00:01Z', 'Bad Peer AS'])
+})
+
 test('attempts of a session that was never up give a reason once a minute', () => {
   const stateOf = states()
   stateOf(session())

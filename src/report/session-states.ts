@@ -158,8 +158,9 @@ function isHeld(
   const { bfdStatus, lastReset, downSince, cause, bgpStatus, bgpPeer, sentRoutes } =
     known.object.status
   const isBfdSame = bfdStatus === status.bfdStatus
-  // FRR says a moment later why a session went down.
-  const isReason = session.dropped > 0 && lastReset === undefined && status.lastReset !== undefined
+  // FRR says a moment later why a session went down. An edit of the peer's AS resets its count of drops meanwhile.
+  const hasFallen = session.dropped > 0 || status.downSince !== undefined
+  const isReason = hasFallen && lastReset === undefined && status.lastReset !== undefined
   // The verdict on addresses rests on these fields.
   const evidence = [bgpStatus === 'Unknown', bgpPeer, sentRoutes]
   const isEvidenceSame = sameValue(evidence, [
