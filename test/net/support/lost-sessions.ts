@@ -53,10 +53,11 @@ export async function openSessionSite(version: FrrVersion) {
   const node = stack.use(await openWatchedNode(version, WORLD))
 
   const isUp = (name: string) => node.component.sessions().find((one) => one.name === name)?.isUp
-  const stateOf = (name: string) => {
+  const statusOf = (name: string) => {
     const states = node.statuses<BgpSessionStateStatus>('BGPSessionState')
-    return states.find((one) => one.peer === ROUTERS[NAMES.indexOf(name)])?.bgpStatus
+    return states.find((one) => one.peer === ROUTERS[NAMES.indexOf(name)])
   }
+  const stateOf = (name: string) => statusOf(name)?.bgpStatus
   const announcedTo = () =>
     node
       .statuses<ServiceBgpStatusStatus>('ServiceBGPStatus')
@@ -69,6 +70,8 @@ export async function openSessionSite(version: FrrVersion) {
     for (const name of NAMES) {
       await eventually(() => assert.equal(stateOf(name), 'Established'))
     }
+    // BFD comes up after BGP, and can only go down from then on.
+    await eventually(() => assert.equal(statusOf('tor-1')?.bfdStatus, 'up'))
   }
 
   /** One check for each effect of a session that went up or down. */
