@@ -1,4 +1,4 @@
-// The owner of an address fails in four ways. Another node takes the address over by the fast way for that fault, and the
+// Drill: layer2. The owner of an address fails in four ways. Another node takes the address over by the fast way for that fault, and the
 // owner answers again when it returns. The order of events shows the way; bench/layer2-failover.ts measures its time.
 
 import assert from 'node:assert/strict'

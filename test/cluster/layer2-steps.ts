@@ -81,6 +81,17 @@ export function addLayer2Steps(step: Story['step'], opened: () => Layer2Cluster)
     },
   )
 
+  step('another node answers while the speaker of the elected one is dead', async () => {
+    const address = addresses.take('n1', 'n2')
+    await serve(cluster, 'orphan', { address })
+    await cluster.answeredBy(address, 'n1')
+    const { speaker } = cluster.node('n1')
+    await speaker.kill('SIGKILL')
+    await cluster.answeredBy(address, 'n2')
+    await speaker.start()
+    await cluster.answeredBy(address, 'n1')
+  })
+
   step('only nodes that the advertisement selects can be elected', async () => {
     const address = addresses.take('n1', 'n2', 'n3')
     await serve(cluster, 'selected', { address })

@@ -1,4 +1,4 @@
-// Two routers demand a longer hold time than the default: FRR, which says so after its OPEN, and one that sends no OPEN.
+// Drill: frr. Two routers demand a longer hold time than the default: FRR, which says so after its OPEN, and one that sends no OPEN.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'

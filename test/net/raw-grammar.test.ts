@@ -1,4 +1,4 @@
-// `ferrule check` and the webhook ask a real vtysh about raw text.
+// Drill: frr. `ferrule check` and the webhook ask a real vtysh about raw text.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { execa } from 'execa'

@@ -1,4 +1,4 @@
-// The BGP identifier of a node is an address that no other node has. It stays when FRR, the speaker or its version changes.
+// Drill: frr. The BGP identifier of a node is an address that no other node has. It stays when FRR, the speaker or its version changes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'

@@ -1,4 +1,4 @@
-// Every value of every field, and the lines that people append, mean the same to Ferrule and to every supported FRR: it
+// Drill: frr. Every value of every field, and the lines that people append, mean the same to Ferrule and to every supported FRR: it
 // accepts them, prints what was wanted, runs the same after a restart, and keeps no rest when they change.
 
 import assert from 'node:assert/strict'

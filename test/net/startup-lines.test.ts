@@ -1,4 +1,4 @@
-// A host's FRR has run for weeks with its own configuration when the speaker comes. The speaker must bring it to
+// Drill: frr. A host's FRR has run for weeks with its own configuration when the speaker comes. The speaker must bring it to
 // the lines of frr.conf that FRR reads only at its start, and must leave everything else alone.
 
 import assert from 'node:assert/strict'

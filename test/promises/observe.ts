@@ -13,7 +13,7 @@ export type CaseInputs = Readonly<Record<string, CaseInput>>
 
 export async function observe(root: string, inputs: CaseInputs): Promise<Observation> {
   const options = {
-    env: { PATH: '' },
+    env: { PATH: '', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
     extendEnv: false,
     nodeOptions: [],
     ipcInput: { root, inputs },
