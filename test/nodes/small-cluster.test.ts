@@ -306,13 +306,14 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
       const { server, router, client, neighbor } = site.cluster
       const allAddresses = () => Promise.all(['blog', 'site', 'mail', 'nginx'].map(addressesOf))
       const before = await allAddresses()
+      await router.routes(SINGLE, ['n3'])
       await server.apply(withHandover(site.oldManifest, 'RollingUpdate', '--answer-ping'))
       await kubectl(...OWN, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
       await rolledOut()
       // kube-proxy would serve a client with a cached entry also without a speaker.
       await neighbor.ip('neighbor flush all')
       for (const address of [BLOG, blogIn('9'), GATEWAY, NGINX]) await answers(address)
-      await router.routes(SINGLE, ['n1'])
+      await router.routes(SINGLE, ['n3'])
       await answers(SINGLE, client)
       await allAnswerPing()
       assert.deepEqual(await allAddresses(), before)
