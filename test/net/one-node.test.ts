@@ -184,7 +184,6 @@ for (const version of await frrVersions()) {
           assert.match(loss, /^down \(.+\)$/)
           assert.deepEqual(all.speaker!.states.fault, 2)
         })
-        // Not after an edit of the AS number: FRR then counts no drop, and these fields may wait for a minute.
         await eventually(async () => {
           assert.match(await statusTexts(node, 'BGPSessionState'), /downSince: .*\n +lastReset: \S/)
         })
