@@ -191,6 +191,8 @@ for (const version of await frrVersions()) {
     )
 
     step('the page: the link is back, and the session is up', async () => {
+      // The router notices the loss only by its hold timer. Later, that would look like the end of the new session.
+      await node.hearing.closed()
       await node.netns.ip('link set eth0 up')
       await eventually(async () => {
         const all = await node.speaker.status()

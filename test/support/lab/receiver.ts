@@ -35,16 +35,8 @@ const now = () => performance.timeOrigin + performance.now()
 
 export function receive({ asn, listen, port, habit, tell }: ReceiverOptions): Server {
   const say = (what: What<ReceiverEvent>) => tell({ ...what, at: now() } as ReceiverEvent)
-  const established = new Map<string, Session>()
   const server = createServer({ noDelay: true }, (socket) => {
-    const session: Session = new Session(socket, { asn, habit }, (what) => {
-      if (what.event === 'established') {
-        // After a failed link, the old connection stays open on this side. Its late end would look like that of the new one.
-        established.get(what.peer)?.end('replaced by a new session')
-        established.set(what.peer, session)
-      }
-      say(what)
-    })
+    const session = new Session(socket, { asn, habit }, say)
     socket.on('data', (bytes: Buffer) => session.feed(bytes))
     socket.on('error', (error) => session.end(error.message))
     socket.on('close', () => session.end('connection closed'))
