@@ -4,7 +4,7 @@ import type { SpeakerWorld } from '../announce.ts'
 import { NO_LANS, type NodeLans } from './node-lans.ts'
 import { ALL_ABLE, type UnableNodes } from './unable-links.ts'
 
-/** What the gossip tells about the members. Each field stays the same object until it changes. */
+/** The gossip reports these facts about the members. Each field stays the same object until it changes. */
 export interface MemberFacts {
   /**
    * The members that run MetalLB. All speakers must elect the same owner, so beside such a member the election is that of
